@@ -9,27 +9,13 @@ import java.util.List;
 import java.util.Set;
 import org.checkerframework.checker.nullness.qual.Nullable;
 
-/** Collects what a replay knows at a diverging event into a {@link Divergence}, from which a report explains it. */
-final class Divergences {
-    private final Set<String> observes;
-    private final EventTrial.Inputs inputs;
-    private final StartingRoles roles;
-    private final StepFinder steps;
-    private final EvidenceCount evidence;
-
-    /** @param observes the fields that the trace reports whenever they change */
-    Divergences(
-            Set<String> observes,
-            EventTrial.Inputs inputs,
-            StartingRoles roles,
-            StepFinder steps,
-            EvidenceCount evidence) {
-        this.observes = observes;
-        this.inputs = inputs;
-        this.roles = roles;
-        this.steps = steps;
-        this.evidence = evidence;
-    }
+/**
+ * Collects what a replay knows at a diverging event into a {@link Divergence}, from which a report explains it.
+ *
+ * @param observes the fields that the trace reports whenever they change
+ */
+record Divergences(
+        Set<String> observes, EventTrial.Inputs inputs, StartingRoles roles, StepFinder steps, EvidenceCount evidence) {
 
     /**
      * The verdict that the trace diverges at this event.

@@ -13,34 +13,16 @@ import tlc2.tool.TLCState;
 /**
  * The checks that can end a {@link Replay} although a step matches the event: the safety properties, the rules for reads, the
  * rejoin rule and the limit on memory. A method that may end the replay returns the final verdict, or null to go on.
+ *
+ * @param rejoins the rule of {@code Rejoin.tla}, for servers that have lost their disks
  */
-final class ReplayChecks {
-
-    private final EventTrial.Inputs inputs;
-    private final LogMemory memory;
-    private final EvidenceCount evidence;
-    private final Divergences divergences;
-
-    private final SafetyChecks safety;
-
-    /** The rule of {@code Rejoin.tla}, for servers that have lost their disks. */
-    private final RejoinRule rejoins;
-
-    ReplayChecks(
-            EventTrial.Inputs inputs,
-            SafetyChecks safety,
-            RejoinRule rejoins,
-            LogMemory memory,
-            EvidenceCount evidence,
-            Divergences divergences) {
-
-        this.inputs = inputs;
-        this.safety = safety;
-        this.memory = memory;
-        this.evidence = evidence;
-        this.divergences = divergences;
-        this.rejoins = rejoins;
-    }
+record ReplayChecks(
+        EventTrial.Inputs inputs,
+        SafetyChecks safety,
+        RejoinRule rejoins,
+        LogMemory memory,
+        EvidenceCount evidence,
+        Divergences divergences) {
 
     /** Ends the safety checks, because what follows is only one of several orders. */
     void allowBacktracking() {
