@@ -94,7 +94,7 @@ final class RunValidation {
 
     /** The report if the heap was too small for this run. */
     TraceReport outOfMemory() {
-        return TraceReport.outOfMemory(name, seconds());
+        return TraceReport.undecided(name, "out of memory: increase the heap, as in RAFT_JAVA_OPTS=-Xmx4g", seconds());
     }
 
     @Nullable

@@ -84,11 +84,6 @@ public record TraceReport(
         return withoutVerdict(name, Kind.UNREADABLE, problem, Map.of("problem", problem), seconds, ExitCode.USAGE);
     }
 
-    /** Reports a trace whose validation ran out of memory. */
-    public static TraceReport outOfMemory(String name, double seconds) {
-        return undecided(name, "out of memory: increase the heap, as in RAFT_JAVA_OPTS=-Xmx4g", seconds);
-    }
-
     /** Reports a trace whose validation could not be completed, for this reason. */
     static TraceReport undecided(String name, String limit, double seconds) {
         String line = name + ": undecided: " + limit;

@@ -82,10 +82,6 @@ final class EvidenceCount {
         return visits;
     }
 
-    void clearVisits() {
-        visits.clear();
-    }
-
     long events() {
         return events;
     }

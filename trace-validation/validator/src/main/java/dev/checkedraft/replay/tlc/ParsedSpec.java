@@ -16,13 +16,11 @@ import java.util.Locale;
 import java.util.Map;
 import java.util.Optional;
 import java.util.concurrent.ConcurrentHashMap;
-import java.util.function.Function;
 import java.util.function.Supplier;
 import java.util.stream.IntStream;
 import java.util.stream.Stream;
 import tla2sany.semantic.OpDefNode;
 import tla2sany.semantic.SemanticNode;
-import tla2sany.st.Location;
 import tlc2.tool.EvalControl;
 import tlc2.tool.StateVec;
 import tlc2.tool.TLCState;
@@ -61,11 +59,8 @@ final class ParsedSpec {
     private final OpDefNode next;
     private final boolean isInterpreted;
 
-    /**
-     * @param isFixed whether all servers vote from the beginning to the end
-     * @param texts returns the spec's text at a location
-     */
-    ParsedSpec(ReplayTool tool, boolean isFixed, TraceSpec modules, Function<Location, String> texts) {
+    /** @param isFixed whether all servers vote from the beginning to the end */
+    ParsedSpec(ReplayTool tool, boolean isFixed, TraceSpec modules) {
         this.tool = tool;
         isInterpreted = modules.needsInterpreter(isFixed);
         List<OpDefNode> definitions = new ArrayList<>();
@@ -86,7 +81,7 @@ final class ParsedSpec {
             String comparison = "Same" + compared.substring(0, 1).toUpperCase(Locale.ROOT) + compared.substring(1);
             comparisons.put(compared, tool.definition(comparison).getBody());
         }
-        branches = Branches.mark(tool, definitions, texts);
+        branches = Branches.mark(tool, definitions, modules::text);
         next = tool.definition("ReplayNext");
     }
 

@@ -52,7 +52,7 @@ class CompiledSpecTest {
                                 : new Membership(Voters.of(servers.subList(size / 2, size)), size == 3, Map.of()),
                         isFixed)
                 .load();
-        String text = text(new ParsedSpec(tool, isFixed, TraceSpec.BUILT_IN, TraceSpec.BUILT_IN::text), isFixed);
+        String text = text(new ParsedSpec(tool, isFixed, TraceSpec.BUILT_IN), isFixed);
         Path file = FOLDER.resolve(CompiledSpec.file(isFixed));
         if (Boolean.getBoolean("raft.rewrite")) {
             Files.writeString(file, text);
