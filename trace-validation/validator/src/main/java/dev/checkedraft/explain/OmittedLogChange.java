@@ -26,7 +26,7 @@ public final class OmittedLogChange {
      * @return the index of the event that handled the message; -1 if there is none, or the node reports its log
      */
     public static int cut(List<TraceEvent> events, int lastIndex) {
-        TraceEvent wrong = events.get(events.size() - 1);
+        TraceEvent wrong = events.getLast();
         String node = wrong.node();
         if (wrong.sent() == null || events.stream().anyMatch(each -> each.node().equals(node) && reportsLog(each))) {
             return -1;

@@ -116,7 +116,7 @@ public final class ModelSchedule {
             }
         }
         if (!onLink.isEmpty()) {
-            apply(new Decision.Deliver(onLink.get(onLink.size() - 1).ref()));
+            apply(new Decision.Deliver(onLink.getLast().ref()));
         }
         return false;
     }

@@ -20,7 +20,6 @@ import dev.checkedraft.trace.TraceReader;
 import java.io.IOException;
 import java.util.ArrayDeque;
 import java.util.Deque;
-import java.util.List;
 import java.util.function.LongConsumer;
 import java.util.stream.Stream;
 import org.checkerframework.checker.nullness.qual.Nullable;
@@ -183,10 +182,7 @@ public final class TraceValidator {
             throw new IllegalStateException("the verdict is not a divergence");
         }
         long ended = replay.events() + 1;
-        List<LocatedEvent> later = retry.after(ended);
-        for (int k = later.size() - 1; k >= 0; k--) {
-            remaining.addFirst(later.get(k));
-        }
+        retry.after(ended).reversed().forEach(remaining::addFirst);
         eventsBefore += ended;
         resumption = new Resumption(replay, diverged.divergence());
         checks.forgetRules();

@@ -15,6 +15,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.function.Consumer;
 import java.util.function.Function;
+import java.util.stream.Stream;
 import org.checkerframework.checker.nullness.qual.Nullable;
 
 /** Collects the results for a user's formulas, and tries to prove the formulas that have no result yet. */
@@ -50,14 +51,9 @@ final class FormulaAnswers {
 
     /** The answers, in the order of the formulas. */
     List<FormulaAnswer> all() {
-        List<FormulaAnswer> inOrder = new ArrayList<>();
-        for (String name : formulas.names()) {
-            FormulaAnswer answer = answers.get(name);
-            if (answer != null) {
-                inOrder.add(answer);
-            }
-        }
-        return inOrder;
+        return formulas.names().stream()
+                .flatMap(name -> Stream.ofNullable(answers.get(name)))
+                .toList();
     }
 
     void answer(String name, FormulaAnswer answer) {

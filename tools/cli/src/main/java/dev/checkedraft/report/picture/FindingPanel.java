@@ -13,6 +13,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.regex.Pattern;
 import java.util.stream.Collectors;
+import java.util.stream.Stream;
 
 /** Formats the verdict and its explanation, which the page shows next to the event that decided the verdict. */
 final class FindingPanel {
@@ -62,10 +63,9 @@ final class FindingPanel {
 
     /** Appends formatted text whose arguments ({@code %s}) are escaped. */
     private void add(String format, Object... values) {
-        Object[] escaped = new Object[values.length];
-        for (int k = 0; k < values.length; k++) {
-            escaped[k] = Html.escape(String.valueOf(values[k]));
-        }
+        Object[] escaped = Stream.of(values)
+                .map(value -> Html.escape(String.valueOf(value)))
+                .toArray();
         html.append(String.format(format, escaped));
     }
 

@@ -125,8 +125,7 @@ public final class UnknownValues {
         long length = log.from() - 1 + entries.size();
         long unlisted = length == 0 ? 0 : LogSize.UNKNOWN;
         return new LogSize(
-                length,
-                entries.isEmpty() ? unlisted : entries.get(entries.size() - 1).term());
+                length, entries.isEmpty() ? unlisted : entries.getLast().term());
     }
 
     private List<Entry> removeFrom(long from, List<Entry> entries) {

@@ -114,9 +114,7 @@ public final class MessageStore {
 
     /** All messages stored in full, most recent first. */
     public List<PackedMessage> newestFirst() {
-        List<PackedMessage> all = new ArrayList<>(order.size());
-        order.descendingIterator().forEachRemaining(all::add);
-        return all;
+        return new ArrayList<>(order.reversed());
     }
 
     private ArrayDeque<PackedMessage> bucket(PackedMessage packet) {
