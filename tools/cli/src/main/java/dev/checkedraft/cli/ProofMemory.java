@@ -18,7 +18,7 @@ final class ProofMemory {
     static int solvers() {
         int cpus = Runtime.getRuntime().availableProcessors();
         return ManagementFactory.getOperatingSystemMXBean() instanceof OperatingSystemMXBean system
-                ? (int) Math.max(1, Math.min(cpus, (system.getTotalMemorySize() >> 20) / SOLVER_MB))
+                ? Math.clamp((system.getTotalMemorySize() >> 20) / SOLVER_MB, 1, cpus)
                 : cpus;
     }
 

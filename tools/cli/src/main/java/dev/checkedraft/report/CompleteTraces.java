@@ -69,8 +69,8 @@ public final class CompleteTraces {
 
     /** Validates each trace separately, using all processors. */
     public List<TraceReport> each(List<String> traces) throws InterruptedException {
-        long threadsInHeap = Math.max(1, Runtime.getRuntime().maxMemory() / BYTES_PER_THREAD);
-        int threads = (int) Math.min(threadsInHeap, Runtime.getRuntime().availableProcessors());
+        long threadsInHeap = Runtime.getRuntime().maxMemory() / BYTES_PER_THREAD;
+        int threads = Math.clamp(threadsInHeap, 1, Runtime.getRuntime().availableProcessors());
         Judge share = new Judge(judge.options().sharedBy(threads), judge.acceptance(), judge.goesOn());
         Map<Integer, TraceReport> done = new ConcurrentHashMap<>();
         progress.repeat(

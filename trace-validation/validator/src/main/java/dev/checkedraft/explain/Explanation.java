@@ -251,7 +251,7 @@ public final class Explanation {
                 .distinct()
                 .filter(text -> !text.equals(alternative(reasons.best(), place)))
                 .toList();
-        List<String> lines = new ArrayList<>(others.subList(0, Math.max(0, Math.min(most, others.size()))));
+        List<String> lines = new ArrayList<>(others.subList(0, Math.clamp(most, 0, others.size())));
         if (lines.size() < others.size()) {
             lines.add("and " + (others.size() - lines.size()) + " more candidate spec steps for the event"
                     + (isComplete ? "" : " (shown with --verbose)"));

@@ -100,7 +100,7 @@ final class WitnessSearch {
     /** The number of events that should wait in each trace before the next {@link #step}. */
     int lookahead() {
         long fitting = options.bytes() / 8 / queues.traces() / largestEvent;
-        return (int) Math.max(1, Math.min(LOOKAHEAD, fitting));
+        return Math.clamp(fitting, 1, LOOKAHEAD);
     }
 
     /** Replays one waiting event, or goes back. Returns false if no event waits, or the search has failed. */

@@ -42,7 +42,7 @@ final class Page {
     Page(Picture picture) {
         this.picture = picture;
         servers = picture.header.servers();
-        lane = Math.max(84, Math.min(104, 560 / Math.max(1, servers.size())));
+        lane = Math.clamp(560 / Math.max(1, servers.size()), 84, 104);
         from = picture.decisive < EARLY_EVENTS ? 0 : picture.decisive - CONTEXT_EVENTS;
         to = Math.min(picture.rows.size(), from + MAX_LISTED);
     }

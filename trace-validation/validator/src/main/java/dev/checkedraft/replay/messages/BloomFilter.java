@@ -13,7 +13,7 @@ final class BloomFilter {
 
     /** Creates a filter of at most this many bytes, but at least 8 kB. */
     BloomFilter(long bytes) {
-        bits = new long[(int) Long.highestOneBit(Math.max(1 << 10, Math.min(MOST_WORDS, bytes / Long.BYTES)))];
+        bits = new long[Integer.highestOneBit(Math.clamp(bytes / Long.BYTES, 1 << 10, MOST_WORDS))];
     }
 
     void add(long hash) {
