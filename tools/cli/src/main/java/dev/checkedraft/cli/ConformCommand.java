@@ -206,16 +206,13 @@ final class ConformCommand implements Callable<Integer> {
         Conformance conformance = new Conformance(servers.launcher(), options);
         ProgressPrinter progress = new ProgressPrinter();
         conformance.listen(progress::print);
-        StopSignals signals = StopSignals.exitWith(() -> Main.checkOutput(output.write(conformance.stop())));
         ConformReport report;
-        try {
+        try (var _ = StopSignals.exitWith(() -> Main.checkOutput(output.write(conformance.stop())))) {
             report = schedule != null
                     ? replay(conformance, schedule)
                     : cover
                             ? conformance.cover(paths(), progress::show)
                             : conformance.checkFrom(only == null ? 1 : only, progress::show);
-        } finally {
-            signals.close();
         }
         progress.clear();
         servers.check();

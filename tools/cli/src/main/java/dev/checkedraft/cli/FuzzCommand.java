@@ -104,11 +104,8 @@ final class FuzzCommand implements Callable<Integer> {
         if (part != RunPart.FAULTS && part != RunPart.MEMBERS) {
             given.noteIgnored("on the " + part.label() + " workload", "--steps");
         }
-        StopSignals signals = StopSignals.run(() -> isStopped = true);
-        try {
+        try (var _ = StopSignals.run(() -> isStopped = true)) {
             return fuzz();
-        } finally {
-            signals.close();
         }
     }
 

@@ -18,7 +18,7 @@ import java.util.concurrent.Callable;
  * <p>The JDK's only API for this is {@code sun.misc.Signal}, which JEP 260 keeps available. It is called by reflection,
  * because javac's warning about it cannot be suppressed.
  */
-final class StopSignals {
+final class StopSignals implements AutoCloseable {
     private static final List<String> SIGNALS = List.of("INT", "TERM", "HUP");
 
     private final Runnable action;
@@ -94,7 +94,8 @@ final class StopSignals {
      * Waits for the action if it is running. If no signal has arrived, restores the previous handlers. Otherwise
      * signals stay ignored, so that a second one cannot cut the report short.
      */
-    synchronized void close() {
+    @Override
+    public synchronized void close() {
         if (!isDone) {
             isDone = true;
             replaced.forEach((signal, previous) -> {

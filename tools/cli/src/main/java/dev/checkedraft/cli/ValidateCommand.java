@@ -336,21 +336,19 @@ final class ValidateCommand implements Callable<Integer> {
     private int validateLive(List<String> traces) throws IOException, InterruptedException {
         List<TraceReport> reports = new ArrayList<>();
         LiveValidation validation = LiveValidation.of(traces, merge, follow, new Judge(options(), acceptance(), false));
-        StopSignals signals = StopSignals.run(() -> {
+        Runnable stop = () -> {
             if (Boolean.getBoolean("raft.terminal")) {
                 System.err.println("raft: checking what is already written");
             }
             validation.stop();
-        });
-        try {
+        };
+        try (var _ = StopSignals.run(stop)) {
             validation.run(report -> {
                 reports.add(report);
                 if (!merge && traces.size() > 1) {
                     printOneOfMany(report);
                 }
             });
-        } finally {
-            signals.close();
         }
         return finish(reports, true);
     }
