@@ -44,7 +44,7 @@ final class TlcNext {
 
     private void add(SemanticNode node, List<Bound> outer) {
         String operator = Nodes.operator(node);
-        if (operator.equals("$DisjList") || operator.equals("\\lor")) {
+        if (Nodes.isDisjunction(node)) {
             Nodes.children(node).forEach(part -> add(part, outer));
         } else if (node instanceof OpApplNode exists && operator.equals("$BoundedExists") && !bindsTuple(exists)) {
             List<Bound> bounds = new ArrayList<>(outer);

@@ -72,6 +72,13 @@ public final class Nodes {
                 : null;
     }
 
+    /** The names of the variables that a module declares or inherits. */
+    public static List<String> variables(ModuleNode module) {
+        return Stream.of(module.getVariableDecls())
+                .map(variable -> variable.getName().toString())
+                .toList();
+    }
+
     /** Whether a node is just this name, without arguments. */
     public static boolean isName(SemanticNode node, SymbolNode name) {
         return node instanceof OpApplNode use
@@ -156,6 +163,10 @@ public final class Nodes {
 
     public static boolean isConjunction(SemanticNode node) {
         return operator(node).equals("$ConjList") || operator(node).equals("\\land");
+    }
+
+    public static boolean isDisjunction(SemanticNode node) {
+        return operator(node).equals("$DisjList") || operator(node).equals("\\lor");
     }
 
     /** Flattens nested conjunctions into a list. Any other node is its own only conjunct. */

@@ -313,17 +313,14 @@ public final class SpecTree {
     }
 
     public List<String> variables() {
-        return variables(module).sorted().toList();
+        return Nodes.variables(module).stream().sorted().toList();
     }
 
     /** The variables of the named module if this module extends it; otherwise empty. */
     public List<String> variables(String extended) {
-        return extended(extended).stream().flatMap(SpecTree::variables).toList();
-    }
-
-    private static Stream<String> variables(ModuleNode of) {
-        return Stream.of(of.getVariableDecls())
-                .map(variable -> variable.getName().toString());
+        return extended(extended).stream()
+                .flatMap(one -> Nodes.variables(one).stream())
+                .toList();
     }
 
     /** A list of the named module if this module extends it; otherwise an empty list. */

@@ -138,9 +138,7 @@ public record TheoremProperty(
         }
         SemanticNode hypothesis = Nodes.arguments(statement)[0];
         Set<String> free = new HashSet<>(UsedVariables.of(Nodes.arguments(statement)[1]));
-        free.retainAll(Stream.of(module.getVariableDecls())
-                .map(variable -> variable.getName().toString())
-                .toList());
+        free.retainAll(Nodes.variables(module));
         free.removeAll(UsedVariables.of(hypothesis));
         return isCheckedSpec(Nodes.operator(hypothesis), module) && free.isEmpty();
     }

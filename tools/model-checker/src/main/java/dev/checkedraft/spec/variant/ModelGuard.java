@@ -6,12 +6,12 @@ import dev.checkedraft.spec.manifest.SpecFiles;
 import dev.checkedraft.spec.result.CheckOutcome;
 import dev.checkedraft.spec.substitute.Edits;
 import dev.checkedraft.spec.substitute.Substitutes;
+import dev.checkedraft.spec.syntax.Nodes;
 import dev.checkedraft.spec.syntax.UsedVariables;
 import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.util.List;
 import java.util.Optional;
-import java.util.Set;
 import java.util.stream.Stream;
 import tla2sany.semantic.ModuleNode;
 import tla2sany.semantic.OpDefNode;
@@ -109,9 +109,7 @@ public final class ModelGuard {
 
     private boolean varsAreComplete() {
         ModuleNode raft = substitutes.spec().module("Raft");
-        Set<String> listed = UsedVariables.of(raft.getOpDef("vars"));
-        return Stream.of(raft.getVariableDecls())
-                .allMatch(one -> listed.contains(one.getName().toString()));
+        return UsedVariables.of(raft.getOpDef("vars")).containsAll(Nodes.variables(raft));
     }
 
     /** The spec whose safety this model checks, if random walks can check that spec too. */

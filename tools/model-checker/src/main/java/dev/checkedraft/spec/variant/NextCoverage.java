@@ -84,7 +84,7 @@ final class NextCoverage {
             return alternatives(Nodes.arguments(node)[0]);
         } else if (Nodes.isConjunction(node)) {
             return allOf(Nodes.children(node));
-        } else if (isAction && Set.of("$DisjList", "\\lor").contains(operator)) {
+        } else if (isAction && Nodes.isDisjunction(node)) {
             return Nodes.children(node).stream()
                     .flatMap(part -> alternatives(part).stream())
                     .toList();

@@ -5,7 +5,6 @@ import java.util.ArrayList;
 import java.util.Collections;
 import java.util.IdentityHashMap;
 import java.util.List;
-import java.util.Set;
 import java.util.stream.Stream;
 import org.checkerframework.checker.nullness.qual.Nullable;
 import tla2sany.semantic.LabelNode;
@@ -48,7 +47,7 @@ record Disjunct(
     private List<Disjunct> split(SemanticNode node, List<String> networks) {
         if (!isAction(node)) {
             return List.of(this);
-        } else if (isDisjunction(node)) {
+        } else if (Nodes.isDisjunction(node)) {
             List<Disjunct> all = new ArrayList<>();
             SemanticNode[] parts = Nodes.arguments(node);
             for (int k = 0; k < parts.length; k++) {
@@ -97,10 +96,6 @@ record Disjunct(
                     default -> List.of();
                 };
         };
-    }
-
-    static boolean isDisjunction(SemanticNode node) {
-        return Set.of("$DisjList", "\\lor").contains(Nodes.operator(node));
     }
 
     static boolean isAction(SemanticNode node) {

@@ -88,7 +88,7 @@ final class MessageUses {
                 && Disjunct.isAction(node)
                 && Route.boundBy(node, MessageUses::isSet).size() == 1;
         // TLC evaluates a disjunction that starts with a condition as a whole.
-        boolean isSearched = Disjunct.isDisjunction(node)
+        boolean isSearched = Nodes.isDisjunction(node)
                 ? Disjunct.isAction(parts.get(0))
                 : !Nodes.operator(node).equals("$BoundedForall");
         boolean mayPartsReceive = mayReceive && isSearched && !receives;

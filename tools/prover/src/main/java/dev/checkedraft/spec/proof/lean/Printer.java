@@ -23,7 +23,6 @@ import tla2sany.semantic.LetInNode;
 import tla2sany.semantic.LevelConstants;
 import tla2sany.semantic.LevelNode;
 import tla2sany.semantic.ModuleNode;
-import tla2sany.semantic.OpDeclNode;
 import tla2sany.semantic.SemanticNode;
 import tla2sany.semantic.TheoremNode;
 
@@ -155,7 +154,7 @@ final class Printer {
         if (!SymbolLookup.builtIn(theorem).equals("=>")) {
             throw unknown(theorem, "a THEOREM that does not have the form Spec => Property");
         }
-        if (Stream.of(module.getVariableDecls()).noneMatch(one -> one.getName().equals("commitIndex"))) {
+        if (!Nodes.variables(module).contains("commitIndex")) {
             throw unknown(theorem, "a THEOREM whose module lacks the variable commitIndex, which its witness needs,");
         }
         Scope start = new Scope(Scope.START, Instance.NONE, Set.of(), "");
@@ -165,11 +164,11 @@ final class Printer {
         String conclusion = expressions().print(arguments(theorem)[1], start);
         for (boolean ofSteps : List.of(false, true)) {
             Set<String> known = new Assignments(ofSteps).after(spec, Instance.NONE, Set.of());
-            for (OpDeclNode variable : module.getVariableDecls()) {
-                if (!known.contains(variable.getName().toString())) {
+            for (String variable : Nodes.variables(module)) {
+                if (!known.contains(variable)) {
                     throw unknown(
                             theorem,
-                            "a THEOREM about a spec that gives " + variable.getName() + " no value "
+                            "a THEOREM about a spec that gives " + variable + " no value "
                                     + (ofSteps ? "in some step" : "initially"));
                 }
             }

@@ -1,6 +1,7 @@
 package dev.checkedraft.spec.proof.lean;
 
 import dev.checkedraft.spec.result.SourceText;
+import dev.checkedraft.spec.syntax.Nodes;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -9,7 +10,6 @@ import java.util.List;
 import java.util.Map;
 import java.util.Set;
 import java.util.TreeSet;
-import java.util.stream.Stream;
 import tla2sany.semantic.ModuleNode;
 
 /** A claim whose Lean statement is generated from the THEOREMs of TLA+ modules. */
@@ -124,8 +124,7 @@ public abstract class SpecClaim implements LeanClaim {
             // A variable in types.txt that the spec lacks could change freely, so that any step would count as changing
             // the state.
             Set<String> spare = new TreeSet<>(types.of("variable").keySet());
-            Stream.of(modules.getLast().getVariableDecls())
-                    .forEach(variable -> spare.remove(variable.getName().toString()));
+            Nodes.variables(modules.getLast()).forEach(spare::remove);
             if (!spare.isEmpty()) {
                 throw new IOException("ClusterProof/types.txt: remove " + spare + ", which the spec does not declare");
             }

@@ -58,9 +58,7 @@ record Extremum(SymbolNode y, SemanticNode others, SemanticNode lesser, Semantic
             } else if (parts.size() != 2) {
                 return null;
             }
-            boolean isOr = isNegated
-                    ? Nodes.isConjunction(formula)
-                    : Set.of("\\lor", "$DisjList").contains(operator);
+            boolean isOr = isNegated ? Nodes.isConjunction(formula) : Nodes.isDisjunction(formula);
             if ((isOr && saysSame(parts.get(0), isNegated))
                     || (operator.equals("=>") && !isNegated && saysSame(parts.get(0), true))) {
                 return read(parts.get(1), isNegated, true);
