@@ -1,5 +1,6 @@
 package dev.checkedraft.spec.substitute;
 
+import dev.checkedraft.spec.syntax.Nodes;
 import java.util.Collections;
 import java.util.IdentityHashMap;
 import java.util.List;
@@ -33,11 +34,8 @@ final class SharedTrees {
             prepareLists(module);
             List.of(module.getInnerModules()).forEach(inner -> prepare(inner, seen));
         }
-        SemanticNode[] children = node.getChildren();
-        for (int k = 0; children != null && k < children.length; k++) {
-            if (children[k] != null) { // A built-in operator has no body.
-                prepare(children[k], seen);
-            }
+        for (SemanticNode child : Nodes.children(node)) {
+            prepare(child, seen);
         }
     }
 

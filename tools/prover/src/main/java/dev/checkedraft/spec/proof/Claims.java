@@ -349,7 +349,7 @@ final class Claims {
         List<String> uses = help.uses().stream()
                 .filter(use -> !provedForRelation.containsKey(use) || step.passed.contains(provedForRelation.get(use)))
                 .toList();
-        return new Help(help.action(), help.because(), uses, help.hides(), help.hints(), help.cases());
+        return help.using(uses);
     }
 
     /**

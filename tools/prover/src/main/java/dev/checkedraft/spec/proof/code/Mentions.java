@@ -71,10 +71,8 @@ final class Mentions {
             visit(new Expression(reading, readingsEnv), false, paths);
         } else if (expression.node instanceof OpApplNode application) {
             boolean primes = List.of("'", "UNCHANGED").contains(Nodes.operator(application));
-            for (SemanticNode part : application.getChildren()) {
-                if (!Nodes.isOther(part)) {
-                    visit(new Expression(part, expression.env), isPrimed || primes, paths);
-                }
+            for (SemanticNode part : Nodes.children(application)) {
+                visit(new Expression(part, expression.env), isPrimed || primes, paths);
             }
         }
     }

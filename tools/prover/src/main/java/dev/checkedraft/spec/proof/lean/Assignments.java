@@ -105,9 +105,7 @@ record Assignments(boolean ofSteps) {
             }
             boolean primes = List.of("'", "UNCHANGED", "$SquareAct").contains(SymbolLookup.builtIn(use));
             List<SemanticNode> parts = new ArrayList<>(Arrays.asList(use.getArgs()));
-            if (use.getBdedQuantBounds() != null) {
-                parts.addAll(List.of(use.getBdedQuantBounds()));
-            }
+            parts.addAll(Nodes.bounds(use));
             for (SemanticNode part : parts) {
                 found.addAll(mentioned(part, instance, isRead || primes));
             }
