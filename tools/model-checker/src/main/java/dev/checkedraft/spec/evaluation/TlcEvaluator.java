@@ -14,7 +14,6 @@ import dev.checkedraft.spec.syntax.UsedVariables;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.Arrays;
-import java.util.Collections;
 import java.util.HashMap;
 import java.util.HashSet;
 import java.util.LinkedHashMap;
@@ -561,11 +560,9 @@ public final class TlcEvaluator implements Evaluator {
                     // TLC cannot evaluate some action in this state.
                     return List.of();
                 }
-                List<State> successors = new ArrayList<>();
-                for (int k = 0; k < found.size(); k++) {
-                    successors.add(new TlcState(found.elementAt(k), constants));
-                }
-                return Collections.unmodifiableList(successors);
+                return IntStream.range(0, found.size())
+                        .<State>mapToObj(k -> new TlcState(found.elementAt(k), constants))
+                        .toList();
             }
         }
 

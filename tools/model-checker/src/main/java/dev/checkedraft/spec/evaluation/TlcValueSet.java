@@ -8,8 +8,8 @@ import java.util.ArrayList;
 import java.util.Collection;
 import java.util.LinkedHashMap;
 import java.util.List;
-import java.util.Map;
 import java.util.Objects;
+import java.util.SequencedMap;
 import java.util.stream.IntStream;
 import java.util.stream.Stream;
 import org.checkerframework.checker.nullness.qual.Nullable;
@@ -51,7 +51,7 @@ public final class TlcValueSet {
     private final List<SemanticNode> wholeSetAssumptions = new ArrayList<>();
 
     /** The known elements of Value, which the trace shows or an assumption requires, keyed by their text. */
-    private final Map<String, Value> known = new LinkedHashMap<>();
+    private final SequencedMap<String, Value> known = new LinkedHashMap<>();
 
     /** Candidates for the whole set Value, taken from assumptions such as {@code Value = S}. */
     private final List<Value> candidateSets = new ArrayList<>();
@@ -218,10 +218,7 @@ public final class TlcValueSet {
             }
         }
         if (!failing.isEmpty()) {
-            String last = "";
-            for (String value : known.keySet()) {
-                last = value;
-            }
+            String last = known.isEmpty() ? "" : known.sequencedKeySet().getLast();
             throw new NotEvaluated("found no set Value that satisfies the ASSUME at " + Nodes.place(failing.get(0))
                     + (last.isEmpty() ? "" : " and has the trace's values up to " + TlcConversion.plain(last))
                     + ": change the ASSUME, or list Value in the header's \"constants\"");

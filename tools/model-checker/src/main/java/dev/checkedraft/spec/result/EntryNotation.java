@@ -20,10 +20,9 @@ public final class EntryNotation {
     }
 
     private static String abbreviate(Pattern entry, String text) {
-        Matcher found = entry.matcher(text);
-        return found.replaceAll(match -> {
-            String value = value(String.valueOf(found.group("value")));
-            return Matcher.quoteReplacement(value + "@" + found.group("term"));
+        return entry.matcher(text).replaceAll(match -> {
+            String value = value(String.valueOf(match.group("value")));
+            return Matcher.quoteReplacement(value + "@" + match.group("term"));
         });
     }
 

@@ -4,6 +4,7 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
 import java.util.regex.Pattern;
+import java.util.stream.Collectors;
 
 /** Finds the first error in the output of TLC's parser, which has no markers, and formats it as one line. */
 public final class SyntaxErrorReader {
@@ -74,14 +75,11 @@ public final class SyntaxErrorReader {
 
     /** Joins the lines from the given one to the next blank line, skipping leading blank lines. */
     private String paragraph(int from) {
-        StringBuilder paragraph = new StringBuilder();
-        for (String line : lines.subList(from, lines.size())) {
-            if (!line.isBlank()) {
-                paragraph.append(paragraph.isEmpty() ? "" : " ").append(line.strip());
-            } else if (!paragraph.isEmpty()) {
-                break;
-            }
-        }
-        return paragraph.toString();
+        return lines.stream()
+                .skip(from)
+                .dropWhile(String::isBlank)
+                .takeWhile(line -> !line.isBlank())
+                .map(String::strip)
+                .collect(Collectors.joining(" "));
     }
 }

@@ -40,8 +40,8 @@ final class TlcMain {
 
     @SuppressWarnings("nullness:argument") // static methods are invoked on null
     public static void main(String[] arguments) throws Exception {
-        startDaemon("orphan", TlcMain::awaitEndOfInput);
-        startDaemon("progress", TlcMain::printProgress);
+        Thread.ofPlatform().name("orphan").daemon().start(TlcMain::awaitEndOfInput);
+        Thread.ofPlatform().name("progress").daemon().start(TlcMain::printProgress);
         keepLoopbackPrivate();
         if (Arrays.asList(arguments).contains("-recover")) {
             // Force a checkpoint now. Until its first one, TLC deletes queue files that the old checkpoint needs.
@@ -84,13 +84,6 @@ final class TlcMain {
                 }
             });
         }
-    }
-
-    /** Starts a thread that does not keep the JVM from exiting. {@link TlcProcess} also reads TLC's output in such threads. */
-    static void startDaemon(String name, Runnable work) {
-        Thread thread = new Thread(work, name);
-        thread.setDaemon(true);
-        thread.start();
     }
 
     private static void awaitEndOfInput() {

@@ -104,7 +104,7 @@ final class TlcProcess implements TlcOutput {
     }
 
     private void startReading(BufferedReader stream, Kind kind) {
-        TlcMain.startDaemon("tlc-" + kind, () -> read(stream, kind));
+        Thread.ofPlatform().name("tlc-" + kind).daemon().start(() -> read(stream, kind));
     }
 
     private void read(BufferedReader stream, Kind kind) {
