@@ -174,25 +174,20 @@ final class GivenInvariant implements Loop.Invariant {
             return old;
         } else if (shape.mayBeUnknown()) {
             return UNKNOWN;
-        } else if (shape instanceof Prim prim) {
-            return new Prim(term(found, prim.term().sort(), part));
-        } else if (shape instanceof Keyed keyed) {
-            Term key = term(keyOf(found), keyed.key().sort(), part.field("key"));
-            return new Keyed(keyed.type(), key, keyed.content());
-        } else if (shape instanceof Rec rec) {
-            return rec.map((name, field) -> shaped(field, field(old, name), fieldOf(found, name), part.field(name)));
-        } else if (shape instanceof Either either) {
-            return new Either(
-                    term(hasShape(found, either.yes()), Term.BOOL, part.field("is")),
-                    shaped(either.yes(), NEVER, found, part.field("yes")),
-                    shaped(either.no(), NEVER, found, part.field("no")));
         }
-        return shapedCollection(shape, found, part);
-    }
-
-    /** The cases of {@link #shaped} for a list, a map and a set. Any other shape is returned unchanged. */
-    private Value shapedCollection(Value shape, Value found, Part part) {
         return switch (shape) {
+            case Prim prim -> new Prim(term(found, prim.term().sort(), part));
+            case Keyed keyed -> {
+                Term key = term(keyOf(found), keyed.key().sort(), part.field("key"));
+                yield new Keyed(keyed.type(), key, keyed.content());
+            }
+            case Rec rec ->
+                rec.map((name, field) -> shaped(field, field(old, name), fieldOf(found, name), part.field(name)));
+            case Either either ->
+                new Either(
+                        term(hasShape(found, either.yes()), Term.BOOL, part.field("is")),
+                        shaped(either.yes(), NEVER, found, part.field("yes")),
+                        shaped(either.no(), NEVER, found, part.field("no")));
             case Seq list -> {
                 Value element = list.at(machine.values.symbols.variable("k", Kinds.INT));
                 Term size = term(sizeOf(found), Term.INT, part.field("size"));

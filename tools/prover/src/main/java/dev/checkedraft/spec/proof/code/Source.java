@@ -190,14 +190,12 @@ final class Source {
      * can put arbitrary text there.
      */
     static String simpleName(TypeMirror type) {
-        if (type instanceof ArrayType array) {
-            return simpleName(array.getComponentType()) + "[]";
-        } else if (type instanceof DeclaredType declared) {
-            return declared.asElement().getSimpleName().toString();
-        }
-        return type instanceof TypeVariable variable
-                ? variable.asElement().getSimpleName().toString()
-                : type.getKind().name().toLowerCase(Locale.ROOT);
+        return switch (type) {
+            case ArrayType array -> simpleName(array.getComponentType()) + "[]";
+            case DeclaredType declared -> declared.asElement().getSimpleName().toString();
+            case TypeVariable variable -> variable.asElement().getSimpleName().toString();
+            default -> type.getKind().name().toLowerCase(Locale.ROOT);
+        };
     }
 
     /** A method's name and parameter types, such as {@code subList(int,int)}. */

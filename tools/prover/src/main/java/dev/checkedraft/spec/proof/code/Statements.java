@@ -61,45 +61,41 @@ final class Statements {
     }
 
     private void execute(StatementTree tree) {
-        if (tree instanceof BlockTree block) {
-            block.getStatements().forEach(this::run);
-        } else if (tree instanceof ExpressionStatementTree statement) {
-            expressions.value(statement.getExpression());
-        } else if (tree instanceof VariableTree local) {
-            // Declare the variable before evaluating its initializer, which may assign to it.
-            frame.declare(source.element(local), NEVER);
-            frame.declare(source.element(local), valueOr(NEVER, local.getInitializer()));
-        } else if (tree instanceof IfTree choice) {
-            machine.choose(
-                    expressions.condition(choice.getCondition()),
-                    () -> run(choice.getThenStatement()),
-                    () -> run(choice.getElseStatement()));
-        } else if (tree instanceof SwitchTree choice) {
-            cases(choice.getExpression(), choice.getCases(), frame.breaks);
-        } else if (tree instanceof WhileLoopTree loop) {
-            loop(loop, loop.getCondition(), loop.getStatement(), List.of());
-        } else if (tree instanceof ForLoopTree loop) {
-            loop.getInitializer().forEach(this::run);
-            loop(loop, loop.getCondition(), loop.getStatement(), loop.getUpdate());
-        } else if (tree instanceof EnhancedForLoopTree loop) {
-            forEach(loop);
-        } else if (tree instanceof ReturnTree jump) {
-            machine.leave(frame.returns, valueOr(frame.isConstructor ? frame.self : UNKNOWN, jump.getExpression()));
-        } else if (tree instanceof BreakTree jump && jump.getLabel() == null) {
-            machine.leave(frame.breaks.element(), NEVER);
-        } else if (tree instanceof ContinueTree jump && jump.getLabel() == null) {
-            machine.leave(frame.continues.element(), NEVER);
-        } else if (tree instanceof YieldTree jump) {
-            machine.leave(frame.yields.element(), expressions.value(jump.getValue()));
-        } else if (tree instanceof ThrowTree error
-                && error.getExpression() instanceof NewClassTree creation
-                && creation.getEnclosingExpression() == null) {
-            creation.getArguments().forEach(expressions::text);
-            machine.throwing(source.type(creation).toString());
-        } else {
-            throw new Refusal(
-                    "this statement (" + tree.getKind() + ")",
-                    "use if, switch, while, for, break and continue without a label, return, throw new");
+        switch (tree) {
+            case BlockTree block -> block.getStatements().forEach(this::run);
+            case ExpressionStatementTree statement -> expressions.value(statement.getExpression());
+            case VariableTree local -> {
+                // Declare the variable before evaluating its initializer, which may assign to it.
+                frame.declare(source.element(local), NEVER);
+                frame.declare(source.element(local), valueOr(NEVER, local.getInitializer()));
+            }
+            case IfTree choice ->
+                machine.choose(
+                        expressions.condition(choice.getCondition()),
+                        () -> run(choice.getThenStatement()),
+                        () -> run(choice.getElseStatement()));
+            case SwitchTree choice -> cases(choice.getExpression(), choice.getCases(), frame.breaks);
+            case WhileLoopTree loop -> loop(loop, loop.getCondition(), loop.getStatement(), List.of());
+            case ForLoopTree loop -> {
+                loop.getInitializer().forEach(this::run);
+                loop(loop, loop.getCondition(), loop.getStatement(), loop.getUpdate());
+            }
+            case EnhancedForLoopTree loop -> forEach(loop);
+            case ReturnTree jump ->
+                machine.leave(frame.returns, valueOr(frame.isConstructor ? frame.self : UNKNOWN, jump.getExpression()));
+            case BreakTree jump when jump.getLabel() == null -> machine.leave(frame.breaks.element(), NEVER);
+            case ContinueTree jump when jump.getLabel() == null -> machine.leave(frame.continues.element(), NEVER);
+            case YieldTree jump -> machine.leave(frame.yields.element(), expressions.value(jump.getValue()));
+            case ThrowTree error
+            when error.getExpression() instanceof NewClassTree creation
+                    && creation.getEnclosingExpression() == null -> {
+                creation.getArguments().forEach(expressions::text);
+                machine.throwing(source.type(creation).toString());
+            }
+            default ->
+                throw new Refusal(
+                        "this statement (" + tree.getKind() + ")",
+                        "use if, switch, while, for, break and continue without a label, return, throw new");
         }
     }
 

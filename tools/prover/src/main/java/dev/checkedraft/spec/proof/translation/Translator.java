@@ -150,36 +150,30 @@ public class Translator {
     }
 
     private Translation evalByNodeKind(SemanticNode node, Environment env) {
-        if (node instanceof NumeralNode numeral) {
-            return Translation.integer(numeral.useVal() ? Term.number(numeral.val()) : Term.number(numeral.bigVal()));
-        }
-        if (node instanceof StringNode string) {
-            String name = "\"" + string.getRep() + "\"";
-            if (name.chars().anyMatch(c -> c == '|' || c == '\\' || c < ' ' || c > '~')
-                    || name.indexOf('"', 1) != name.length() - 1) {
-                throw Nodes.unknown(node, "a string with a quotation mark, bar, backslash or unprintable character");
+        return switch (node) {
+            case NumeralNode numeral ->
+                Translation.integer(numeral.useVal() ? Term.number(numeral.val()) : Term.number(numeral.bigVal()));
+            case StringNode string -> {
+                String name = "\"" + string.getRep() + "\"";
+                if (name.chars().anyMatch(c -> c == '|' || c == '\\' || c < ' ' || c > '~')
+                        || name.indexOf('"', 1) != name.length() - 1) {
+                    throw Nodes.unknown(
+                            node, "a string with a quotation mark, bar, backslash or unprintable character");
+                }
+                yield new Scalar(symbols.declared(name, List.of(), Kinds.TEXT.sort()), Kinds.TEXT);
             }
-            return new Scalar(symbols.declared(name, List.of(), Kinds.TEXT.sort()), Kinds.TEXT);
-        }
-        Translation old = env.at();
-        if (node instanceof AtNode && old != null) {
-            return old;
-        }
-        if (node instanceof LetInNode let) {
-            return eval(let.getBody(), Environment.let(let, env));
-        }
-        if (node instanceof SubstInNode instance) {
-            return eval(instance.getBody(), Environment.substituted(instance, env));
-        }
-        if (node instanceof APSubstInNode assumption) {
-            return eval(assumption.getBody(), Environment.substituted(assumption.getSubsts(), env));
-        }
-        if (node instanceof OpApplNode application) {
-            return application(application, env);
-        }
-        throw Nodes.unknown(
-                node,
-                "an expression of the kind " + node.getClass().getSimpleName().replace("Node", ""));
+            case AtNode _ when env.at() instanceof Translation old -> old;
+            case LetInNode let -> eval(let.getBody(), Environment.let(let, env));
+            case SubstInNode instance -> eval(instance.getBody(), Environment.substituted(instance, env));
+            case APSubstInNode assumption ->
+                eval(assumption.getBody(), Environment.substituted(assumption.getSubsts(), env));
+            case OpApplNode application -> application(application, env);
+            default ->
+                throw Nodes.unknown(
+                        node,
+                        "an expression of the kind "
+                                + node.getClass().getSimpleName().replace("Node", ""));
+        };
     }
 
     /** Whether an operator gets a symbol of its own. */

@@ -502,21 +502,20 @@ public final class TypedValues {
         if (condition.equals(Term.TRUE)) {
             return value;
         }
-        if (value instanceof Scalar scalar) {
-            return new Scalar(given(condition, scalar.term()), scalar.kind());
-        }
-        if (value instanceof Translation.Set set) {
-            return new Translation.Set(set.element(), false, x -> given(condition, set.has(x)), null, set.isSet());
-        }
-        if (value instanceof Mapping mapping) {
-            Translation.Set domain = (Translation.Set) given(condition, mapping.domain());
-            return new Mapping(domain, x -> given(condition, mapping.at(x)));
-        }
-        if (value instanceof Translation.Rec record) {
-            return Translation.Rec.of(record.fields(), (name, field) -> given(condition, field));
-        }
-        return new Translation.Tuple(((Translation.Tuple) value)
-                .parts().stream().map(part -> given(condition, part)).toList());
+        return switch (value) {
+            case Scalar scalar -> new Scalar(given(condition, scalar.term()), scalar.kind());
+            case Translation.Set set ->
+                new Translation.Set(set.element(), false, x -> given(condition, set.has(x)), null, set.isSet());
+            case Mapping mapping -> {
+                Translation.Set domain = (Translation.Set) given(condition, mapping.domain());
+                yield new Mapping(domain, x -> given(condition, mapping.at(x)));
+            }
+            case Translation.Rec record ->
+                Translation.Rec.of(record.fields(), (name, field) -> given(condition, field));
+            case Translation.Tuple(List<Translation> parts) ->
+                new Translation.Tuple(
+                        parts.stream().map(part -> given(condition, part)).toList());
+        };
     }
 
     Term given(Term condition, Term value) {
