@@ -25,7 +25,7 @@ import javax.lang.model.type.TypeMirror;
  * Checks that types and declarations are in the supported Java subset. Statements and expressions are checked later,
  * when they are executed.
  */
-final class Subset {
+record Subset(Source source) {
     private static final Set<TypeKind> PLAIN =
             Set.of(TypeKind.INT, TypeKind.LONG, TypeKind.BOOLEAN, TypeKind.CHAR, TypeKind.VOID, TypeKind.NULL);
     private static final Set<String> JDK_TYPES = Set.of(
@@ -43,12 +43,6 @@ final class Subset {
             "java.util.function.Consumer",
             "java.util.function.ToLongFunction");
     private static final Set<String> OBJECT_METHODS = Set.of("equals(Object)", "hashCode()", "finalize()", "clone()");
-
-    private final Source source;
-
-    Subset(Source source) {
-        this.source = source;
-    }
 
     /**
      * Rejects a type whose values the symbolic executor cannot model exactly, such as a boxed number or {@code Object}.

@@ -10,13 +10,7 @@ import tla2sany.semantic.SemanticNode;
 import tla2sany.semantic.StringNode;
 
 /** Translates {@code [f EXCEPT ![a][b] = e, ...]}. */
-final class ExceptExpression {
-    private final Translator translator;
-
-    ExceptExpression(Translator translator) {
-        this.translator = translator;
-    }
-
+record ExceptExpression(Translator translator) {
     Translation of(OpApplNode node, Environment env) {
         SemanticNode[] args = node.getArgs();
         Translation function = translator.eval(args[0], env);

@@ -11,15 +11,7 @@ import javax.lang.model.type.TypeMirror;
  * Makes Java's implicit conversions explicit in Lean: to and from {@code Option}, from a record to its sealed
  * interface, and from a reference to a set to the set's content.
  */
-final class Conversions {
-    private final JavaSources sources;
-    private final TypePrinter types;
-
-    Conversions(JavaSources sources, TypePrinter types) {
-        this.sources = sources;
-        this.types = types;
-    }
-
+record Conversions(JavaSources sources, TypePrinter types) {
     Operand convert(Operand operand, TypeMirror type, boolean nullable) {
         boolean fits = operand.type().getKind() == TypeKind.NULL
                 || types.lean(operand.type()).equals(types.lean(type));

@@ -14,7 +14,7 @@ import javax.lang.model.element.VariableElement;
 import javax.lang.model.type.TypeMirror;
 
 /** Prints the Lean type of the calls that the policy can make, with one constructor for each public kernel method. */
-final class PolicyCallPrinter {
+record PolicyCallPrinter(Translation translation, List<ExecutableElement> methods) {
     @SuppressWarnings("InlineFormatString") // too long to read inline
     private static final String MODULE = """
             import Printed.Core
@@ -34,14 +34,6 @@ final class PolicyCallPrinter {
             /-- The arguments that are configurations. -/
             def PolicyCall.voters : PolicyCall → List Voters
             %s""";
-
-    private final Translation translation;
-    private final List<ExecutableElement> methods;
-
-    PolicyCallPrinter(Translation translation, List<ExecutableElement> methods) {
-        this.translation = translation;
-        this.methods = methods;
-    }
 
     String text() {
         return MODULE.formatted(
