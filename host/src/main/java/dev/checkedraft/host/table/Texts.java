@@ -13,9 +13,11 @@ public final class Texts {
         if (text.length() > Table.MAX_LENGTH) {
             return StoredTexts.tooLong(text.length());
         }
-        for (int k = 0; k < text.length(); k++) {
-            if (Character.isSurrogate(text.charAt(k))) {
-                if (Character.isBmpCodePoint(text.codePointAt(k))) {
+        // Copying is faster than charAt, whose loops the JIT compiler optimizes poorly if few strings are beyond Latin-1.
+        char[] chars = text.toCharArray();
+        for (int k = 0; k < chars.length; k++) {
+            if (Character.isSurrogate(chars[k])) {
+                if (Character.isBmpCodePoint(Character.codePointAt(chars, k))) {
                     // UTF-8 encoding would replace it, so the disk and the other nodes would have a different text.
                     return StoredTexts.loneSurrogate(k);
                 }
