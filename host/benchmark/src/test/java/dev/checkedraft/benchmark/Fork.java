@@ -34,6 +34,7 @@ final class Fork implements AutoCloseable {
         List<String> command = new ArrayList<>();
         command.add(Path.of(System.getProperty("java.home"), "bin", "java").toString());
         command.addAll(options);
+        command.add("--enable-native-access=ALL-UNNAMED"); // as the manual tells users to
         command.add("-XX:+ExitOnOutOfMemoryError");
         command.add("-Draft.smoke=" + Timing.IS_SMOKE_RUN);
         command.add("-Djava.io.tmpdir=" + directory);
