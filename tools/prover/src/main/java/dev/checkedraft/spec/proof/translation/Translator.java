@@ -150,6 +150,7 @@ public class Translator {
     }
 
     private Translation evalByNodeKind(SemanticNode node, Environment env) {
+        Translation old = env.at();
         return switch (node) {
             case NumeralNode numeral ->
                 Translation.integer(numeral.useVal() ? Term.number(numeral.val()) : Term.number(numeral.bigVal()));
@@ -162,7 +163,7 @@ public class Translator {
                 }
                 yield new Scalar(symbols.declared(name, List.of(), Kinds.TEXT.sort()), Kinds.TEXT);
             }
-            case AtNode _ when env.at() instanceof Translation old -> old;
+            case AtNode _ when old != null -> old;
             case LetInNode let -> eval(let.getBody(), Environment.let(let, env));
             case SubstInNode instance -> eval(instance.getBody(), Environment.substituted(instance, env));
             case APSubstInNode assumption ->
