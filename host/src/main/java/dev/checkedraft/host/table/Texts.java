@@ -13,7 +13,8 @@ public final class Texts {
         if (text.length() > Table.MAX_LENGTH) {
             return StoredTexts.tooLong(text.length());
         }
-        // Copying is faster than charAt, whose loops the JIT compiler optimizes poorly if few strings are beyond Latin-1.
+        // A copy is faster to scan: the JIT compiler optimizes a loop over charAt poorly if only a few of the
+        // process's strings are beyond Latin-1.
         char[] chars = text.toCharArray();
         for (int k = 0; k < chars.length; k++) {
             if (Character.isSurrogate(chars[k])) {

@@ -25,26 +25,26 @@ final class TlcOnlyReport {
 
     /** Prints TLC's verdict on a trace; returns the exit code. */
     static int print(String trace, TlcVerdict verdict) {
-        switch (verdict) {
+        return switch (verdict) {
             case TlcVerdict.NoStep(int number, long line, TraceEvent event) -> {
                 System.out.printf(
                         "%s:%d: diverged: TLC finds no step of RaftTrace.tla for event %d, %s of %s%n",
                         trace, line, number, event.action().label(), event.node());
-                return ExitCode.FAILED;
+                yield ExitCode.FAILED;
             }
             case TlcVerdict.NoVerdict(String why) -> {
                 System.out.printf("%s: undecided: %s%n", trace, why);
-                return ExitCode.UNDECIDED;
+                yield ExitCode.UNDECIDED;
             }
             case TlcVerdict.Explained(int events) -> {
                 if (events == 0) {
                     System.out.printf("%s: undecided: %s%n", trace, SingleRun.NO_EVENTS);
-                    return ExitCode.UNDECIDED;
+                    yield ExitCode.UNDECIDED;
                 }
                 System.out.printf(
                         "%s: accepted by TLC: %s, each a step of RaftTrace.tla%n", trace, Plurals.of(events, "events"));
-                return ExitCode.OK;
+                yield ExitCode.OK;
             }
-        }
+        };
     }
 }
