@@ -146,6 +146,9 @@ public final class UnprovedClaims {
         } else {
             lines.add("Adding other proved facts does not prove it.");
             lines.addAll(FormulaAdvice.withoutCounterexample(finding));
+            if (!finding.without().isEmpty()) {
+                lines.add("A larger counterexample may exist, or the solver may need a hint.");
+            }
             lines.add("Add \"hints\" (terms to instantiate) to its plan entry, or prove a lemma as an"
                     + " earlier claim: see docs/PROVER.md.");
         }
