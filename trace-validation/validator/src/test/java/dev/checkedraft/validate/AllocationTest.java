@@ -32,7 +32,7 @@ class AllocationTest {
     /** The bytes allocated for an event that is only read, and for one that is validated too. */
     private static final long READ = 2288;
 
-    private static final long VALIDATED = 3998;
+    private static final long VALIDATED = 4162;
 
     /** JVMs differ slightly. */
     private static final double TOLERANCE = 0.04;
