@@ -32,6 +32,7 @@ class DoubtfulTracesTest {
         restarted-cluster-short-logs-partly-stored | and may lack a committed entry
         restarted-cluster-read                    | initial entries that a quorum holds
         no-log-acknowledges-missing-entry         | b acknowledges index 2
+        late-acknowledgement-after-a-vote-against-it | b acknowledges index 1 of term 1
         vote-never-cast                           | with the votes of a, but needs 2
         propose-overwrites                        | its log does not grow
         propose-overwrites-log-unchanged          | its log does not grow

@@ -142,6 +142,13 @@ class TruthTest {
         }
     }
 
+    /** A server loses an entry, helps to elect a leader that lacks it, and only then acknowledges it. */
+    @Example
+    void lateAcknowledgementAfterAVoteAgainstItDoesNotPass() throws IOException {
+        GradeCheck check = new GradeCheck(ErringRun.withSeed(8717291379254715019L, Plot.PLAIN), new Random(1));
+        assertEquals(GradeCheck.BREAKS_A_RULE, check.checkAllForms());
+    }
+
     /** A candidate understates its log, and a voter ignores that. */
     @Example
     void voteForAnUnderstatedLogDoesNotPass() throws IOException {
