@@ -2,6 +2,7 @@ package dev.checkedraft.truth;
 
 import static dev.checkedraft.truth.ErringRaft.lastTerm;
 
+import dev.checkedraft.core.Entry;
 import dev.checkedraft.truth.ErringRaft.Habit;
 import dev.checkedraft.truth.ErringRaft.Input;
 import dev.checkedraft.truth.ErringRaft.Message;
@@ -268,6 +269,15 @@ final class ErringRun {
 
     boolean errsOnlyIn(String handler) {
         return effects.keySet().stream().allMatch(mistake -> mistake.handler().equals(handler));
+    }
+
+    /** Whether a step has changed a log without changing its length or its last term. */
+    boolean changesInsideALog() {
+        return steps.stream().anyMatch(step -> {
+            List<Entry> before = step.before().log();
+            List<Entry> after = step.after().log();
+            return !before.equals(after) && before.size() == after.size() && lastTerm(before) == lastTerm(after);
+        });
     }
 
     /** Whether a restart after the calm steps has shortened a log. */

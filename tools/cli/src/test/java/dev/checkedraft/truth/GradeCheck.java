@@ -73,7 +73,8 @@ final class GradeCheck {
                 check(late, !shown.isEmpty(), false);
                 // The short form hides a wrong value or term inside a log, but no wrong vote.
                 Set<Omission> shortForm = Set.of(Omission.BEGINNING, Omission.ENTRIES);
-                boolean showsHarm = !oracle.harm.isEmpty() && run.errsOnlyIn("HandleRequestVote");
+                boolean showsHarm =
+                        !oracle.harm.isEmpty() && run.errsOnlyIn("HandleRequestVote") && !run.changesInsideALog();
                 check(ErringRecording.trace(run, shortForm, false), showsHarm, false);
             }
             case PLAIN -> {

@@ -171,6 +171,13 @@ class TruthTest {
         assertEquals(Plot.RESTARTS_ALL + " is bad", new GradeCheck(run, new Random(1)).checkPlot());
     }
 
+    /** Voters change a value in their logs. Only a trace that lists the entries can show that. */
+    @Example
+    void valueThatAVoterChangesDoesNotPassIfEntriesAreListed() throws IOException {
+        ErringRun run = ErringRun.withSeed(5790035933593405018L, Plot.RESTARTS_ALL);
+        assertEquals(Plot.RESTARTS_ALL + " is bad", new GradeCheck(run, new Random(1)).checkPlot());
+    }
+
     @Example
     void announcedCommitWithoutAQuorumOfVotersDoesNotPass() throws IOException {
         ErringRun run = ErringRun.withSeed(-554460831584375508L, Plot.CHANGES_VOTERS);
