@@ -32,7 +32,8 @@ class DoubtfulTracesTest {
         restarted-cluster-short-logs-partly-stored | and may lack a committed entry
         restarted-cluster-read                    | initial entries that a quorum holds
         no-log-acknowledges-missing-entry         | b acknowledges index 2
-        late-acknowledgement-after-a-vote-against-it | b acknowledges index 1 of term 1
+        late-acknowledgement-after-a-vote-against-it | and votes in term 2 for c
+        late-acknowledgement-before-a-vote-against-it | and votes in term 2 for c
         vote-never-cast                           | with the votes of a, but needs 2
         propose-overwrites                        | its log does not grow
         propose-overwrites-log-unchanged          | its log does not grow

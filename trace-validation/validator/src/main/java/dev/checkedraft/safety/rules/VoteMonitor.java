@@ -177,7 +177,7 @@ public final class VoteMonitor {
     }
 
     /** Whether acknowledging a position would agree with the server's votes in later terms. */
-    public boolean canAcknowledge(String server, Position position) {
+    boolean canAcknowledge(String server, Position position) {
         return promisesOf(server).earlyVotes.tailMap(position.term(), false).entrySet().stream()
                 .allMatch(vote -> isUpToDate(position, vote.getKey(), vote.getValue()));
     }
