@@ -102,7 +102,7 @@ record AdapterCheck(RunResult smokeRun) {
 
     private static @Nullable AdapterWarning warningInRun(FailedRun failed, List<NodeEvent> evidence) {
         Failure failure = failed.failure();
-        if (!failed.result().counts().isExisting) {
+        if (!failed.result().counts().isExisting()) {
             return null;
         } else if (failure.kind() == Failure.Kind.MALFORMED || failure.kind() == Failure.Kind.UNASKED) {
             return printsToStdout(failed.result())

@@ -49,7 +49,7 @@ final class CrashRuns {
             return List.of();
         }
         List<RunResult> results = new ArrayList<>();
-        boolean lacksStates = passed.counts().lacksStates;
+        boolean lacksStates = passed.counts().lacksStates();
         RunResult last = passed;
         if (lacksStates && passed.failure() == null && passed.setup().nodes() > 2 && rng.chance(0.5)) {
             last = cluster.executeScenario(passed.setup(), new CatchUpSteps(plan.seed()));

@@ -101,7 +101,7 @@ final class FailureLog {
     }
 
     synchronized void addTimeouts(RunResult result) {
-        timeouts.add(result.counts().timeouts);
+        timeouts.add(result.counts().timeouts());
         String problem = timeouts.problem();
         if (problem != null && statisticalFinding == null) {
             statisticalFinding =

@@ -135,7 +135,7 @@ record Reports(ConformOptions options, RunTotals totals, AdapterNotes notes) {
         };
         String prefix = switch (verdict) {
             case UNDECIDED -> "undecided: ";
-            case NOT_STARTED -> "the " + (result.counts().isExisting ? "adapter" : "port") + " did not start: ";
+            case NOT_STARTED -> "the " + (result.counts().isExisting() ? "adapter" : "port") + " did not start: ";
             default -> "does not conform: ";
         };
         String headline = headline(failed);
@@ -160,7 +160,7 @@ record Reports(ConformOptions options, RunTotals totals, AdapterNotes notes) {
             headline = AdapterWarning.TITLE + warning.fact();
         }
         if (failure.grade() != null && traceHeader(result) != null) {
-            details.addAll(result.counts().checked.lines());
+            details.addAll(result.counts().checked().lines());
         }
         details.addAll(summary.skippedChecks());
         return new ConformReport(
@@ -190,7 +190,7 @@ record Reports(ConformOptions options, RunTotals totals, AdapterNotes notes) {
                 summary.passText(" in this schedule of " + result.steps().size() + " steps"),
                 Stream.of(
                                 remarks,
-                                result.counts().checked.lines(),
+                                result.counts().checked().lines(),
                                 summary.restores(),
                                 summary.uncheckedSteps(),
                                 summary.skippedChecks())
@@ -260,7 +260,7 @@ record Reports(ConformOptions options, RunTotals totals, AdapterNotes notes) {
 
     /** The header for the run's trace; null for a port, where the setup determines the header. */
     private static @Nullable TraceHeader traceHeader(RunResult result) {
-        return result.counts().isExisting ? result.checker().header() : null;
+        return result.counts().isExisting() ? result.checker().header() : null;
     }
 
     /** Lists the nodes' names where they are not n1, n2 and so on. */

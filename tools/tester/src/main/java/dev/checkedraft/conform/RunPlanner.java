@@ -5,6 +5,7 @@ import dev.checkedraft.conform.generate.IsolationSteps;
 import dev.checkedraft.conform.generate.RandomRun;
 import dev.checkedraft.conform.generate.RestoreSteps;
 import dev.checkedraft.conform.generate.Scenario;
+import dev.checkedraft.drive.Count;
 import dev.checkedraft.drive.RunResult;
 import dev.checkedraft.drive.Scheduler;
 import dev.checkedraft.port.PortCapabilities;
@@ -71,7 +72,7 @@ final class RunPlanner {
         }
         Rng rng = new Rng(~plan.seed() - 2);
         // Only contents can show what a restore did, so other adapters do not pay for these runs.
-        if (havePassed(results) && first.counts().hasContents && rng.chance(2.0 / 3)) {
+        if (havePassed(results) && first.counts().has(Count.REPORTED_CONTENTS) && rng.chance(2.0 / 3)) {
             results.add(cluster.executeScenario(scenarioSetup(rng), run -> new RestoreSteps(run, plan.seed()).play()));
         }
         if (havePassed(results) && plan.isolatesMinority(cluster.isPort())) {
@@ -103,8 +104,8 @@ final class RunPlanner {
                     cluster.executeScenario(setup, run -> new Scenario(run, seed, /* sendsSlices= */ false).play());
             results.add(result);
             // One is enough if the adapter reports no server states, since most regular runs are then scenarios too.
-            boolean continues = result.failure() == null && !result.counts().lacksStates;
-            inputsLeft = continues ? inputsLeft - Math.max(1, result.counts().inputs) : 0;
+            boolean continues = result.failure() == null && !result.counts().lacksStates();
+            inputsLeft = continues ? inputsLeft - Math.max(1, result.counts().get(Count.INPUTS)) : 0;
         }
         if (rng.chance(0.5)) {
             addDirectedRun(results, DirectedScenario.drawRare(rng), rng);

@@ -3,6 +3,7 @@ package dev.checkedraft.conform;
 import dev.checkedraft.conform.ConformReport.Finding;
 import dev.checkedraft.conform.explore.PathCover;
 import dev.checkedraft.core.Action;
+import dev.checkedraft.drive.Count;
 import dev.checkedraft.drive.Level;
 import dev.checkedraft.drive.RunCounts;
 import dev.checkedraft.port.Extra;
@@ -67,10 +68,10 @@ record RunSummary(
     private ReplayedEdits edits() {
         int withMembers = optionRuns.getOrDefault(PortCapabilities.MEMBERS, 0);
         Set<ReplayedEdits.Kind> kinds = EnumSet.noneOf(ReplayedEdits.Kind.class);
-        if (!counts.lacksStates && (withMembers == 0 || withMembers < totals.runs())) {
+        if (!counts.lacksStates() && (withMembers == 0 || withMembers < totals.runs())) {
             kinds.add(ReplayedEdits.Kind.FIXED);
         }
-        if (!counts.lacksStates && withMembers > 0) {
+        if (!counts.lacksStates() && withMembers > 0) {
             kinds.add(ReplayedEdits.Kind.MEMBERS);
         }
         return new ReplayedEdits(TraceSpec.BUILT_IN, kinds, evidence);
@@ -88,7 +89,7 @@ record RunSummary(
     }
 
     private String scope() {
-        String level = counts.isExisting && options.level() == Level.ALL
+        String level = counts.isExisting() && options.level() == Level.ALL
                 ? ""
                 : " at level " + options.level().label();
         return format(
@@ -119,7 +120,7 @@ record RunSummary(
     }
 
     private boolean skipsRules() {
-        return !counts.lacksStates && EditedChecks.skipsRules();
+        return !counts.lacksStates() && EditedChecks.skipsRules();
     }
 
     /** The report of {@link Conformance#cover} if no path failed. It is undecided if some messages were never sent. */
@@ -151,13 +152,15 @@ record RunSummary(
                 .filter(options.extras()::contains)
                 .filter(this::isObservable)
                 .map(RunSummary::describeUse);
-        if (counts.lacksStates) {
-            return Stream.concat(counts.applied == 0 ? Stream.of("applied value") : Stream.empty(), unused)
+        if (counts.lacksStates()) {
+            return Stream.concat(
+                            counts.get(Count.APPLIED_ENTRIES) == 0 ? Stream.of("applied value") : Stream.empty(),
+                            unused)
                     .toList();
         }
         List<Action> expected = new ArrayList<>(List.of(Action.START_ELECTION));
         // An existing implementation may use other actions of AnyRaft.tla, so expect message actions only of a port.
-        boolean hasMessages = options.nodes() != 1 && !counts.isExisting;
+        boolean hasMessages = options.nodes() != 1 && !counts.isExisting();
         if (hasMessages) {
             expected.addAll(List.of(Action.HANDLE_REQUEST_VOTE, Action.HANDLE_REQUEST_VOTE_RESPONSE));
         }
@@ -178,16 +181,16 @@ record RunSummary(
     private Stream<Extra> unusedFeatures() {
         return Stream.of(Extra.values())
                 .filter(extra -> options.extras().contains(extra)
-                        || (counts.isExisting && optionRuns.containsKey(extra.label())))
-                .filter(extra -> !counts.optionUses.containsKey(extra));
+                        || (counts.isExisting() && optionRuns.containsKey(extra.label())))
+                .filter(extra -> counts.uses(extra) == 0);
     }
 
     /** Whether the tester would have seen each use of a feature. An adapter reports less than a port does. */
     private boolean isObservable(Extra extra) {
-        return !counts.isExisting
+        return !counts.isExisting()
                 || switch (extra) {
                     case READS -> true;
-                    case MEMBERS, SNAPSHOTS -> !counts.lacksStates;
+                    case MEMBERS, SNAPSHOTS -> !counts.lacksStates();
                     case PRE_VOTE, CHECK_QUORUM, TRANSFER -> false;
                 };
     }
@@ -205,17 +208,17 @@ record RunSummary(
 
     /** The report lines that say what the runs did and did not test. */
     private List<String> coverageLines() {
-        if (counts.lacksStates) {
+        if (counts.lacksStates()) {
             return Stream.of(
                             List.of(faultsLine()),
-                            counts.checked.lines(),
+                            counts.checked().lines(),
                             restores(),
                             skippedChecks(),
                             untestedFeatures())
                     .flatMap(List::stream)
                     .toList();
         }
-        String spec = counts.isExisting && !options.strict()
+        String spec = counts.isExisting() && !options.strict()
                 ? "AnyRaft.tla"
                 : optionRuns.containsKey(PortCapabilities.MEMBERS) ? "RaftMembership.tla" : "Raft.tla";
         List<String> lines = new ArrayList<>();
@@ -240,11 +243,11 @@ record RunSummary(
                         .map(choice -> choice.getKey() + " ("
                                 + Plurals.of(choice.getValue().count(), "times") + ")"));
         lines.add(faultsLine());
-        lines.addAll(counts.checked.lines());
+        lines.addAll(counts.checked().lines());
         lines.addAll(restores());
         lines.addAll(skippedChecks());
         lines.addAll(uncheckedSteps());
-        if (counts.isExisting) {
+        if (counts.isExisting()) {
             addListLine(
                     lines,
                     "options: ",
@@ -283,10 +286,10 @@ record RunSummary(
      * servers report their states, "slices" is omitted, because {@link #coverageLines} explains it.
      */
     private List<String> untestedFeatures() {
-        List<String> untested = new ArrayList<>(counts.isExisting ? PortCapabilities.NAMES : Extra.NAMES);
-        untested.removeAll(counts.isExisting ? optionRuns.keySet() : Extra.names(options.extras()));
+        List<String> untested = new ArrayList<>(counts.isExisting() ? PortCapabilities.NAMES : Extra.NAMES);
+        untested.removeAll(counts.isExisting() ? optionRuns.keySet() : Extra.names(options.extras()));
         untested.remove(PortCapabilities.NOT_ALONE);
-        if (!counts.lacksStates) {
+        if (!counts.lacksStates()) {
             untested.remove(PortCapabilities.SLICES);
         }
         List<String> lines = new ArrayList<>();
@@ -307,30 +310,34 @@ record RunSummary(
     private String faultsLine() {
         return format(
                 "%,d crashes, of which %,d killed the process; %,d entries applied; recovered %s after the last fault",
-                counts.crashes, counts.kills, counts.applied, Plurals.of(counts.recoveries, "times"));
+                counts.get(Count.CRASHES),
+                counts.get(Count.KILLS),
+                counts.get(Count.APPLIED_ENTRIES),
+                Plurals.of(counts.get(Count.RECOVERIES), "times"));
     }
 
     /** A line that says whether a pass covers what snapshots and restarts restore, if there were any. */
     List<String> restores() {
-        if (counts.comparedRestores > 0) {
-            return List.of("checked: the contents of state machines, " + Plurals.of(counts.comparedRestores, "times")
-                    + " right after a snapshot or restart");
+        if (counts.get(Count.COMPARED_RESTORES) > 0) {
+            return List.of("checked: the contents of state machines, "
+                    + Plurals.of(counts.get(Count.COMPARED_RESTORES), "times") + " right after a snapshot or restart");
         }
-        boolean mayRestore = counts.crashes > 0 || optionRuns.containsKey(Extra.SNAPSHOTS.label());
-        String why = counts.hasContents
+        boolean mayRestore = counts.get(Count.CRASHES) > 0 || optionRuns.containsKey(Extra.SNAPSHOTS.label());
+        String why = counts.has(Count.REPORTED_CONTENTS)
                 ? "no restored contents could be compared, or they never change"
                 : "no applied entry reports the state machine's \"contents\"";
-        return counts.isExisting && counts.hasAppliedValue && mayRestore
+        return counts.isExisting() && counts.has(Count.APPLIED_VALUES) && mayRestore
                 ? List.of("not checked: what snapshots and restarts restore, because " + why)
                 : List.of();
     }
 
     /** A line counting the runs in which an accepted finding ended trace validation, if any. */
     List<String> uncheckedSteps() {
-        return counts.partlyValidated == 0
+        return counts.get(Count.PARTLY_VALIDATED_RUNS) == 0
                 ? List.of()
-                : List.of("not checked: individual steps after a finding, in " + format("%,d", counts.partlyValidated)
-                        + " of " + Plurals.of(totals.runs(), "runs"));
+                : List.of("not checked: individual steps after a finding, in "
+                        + format("%,d", counts.get(Count.PARTLY_VALIDATED_RUNS)) + " of "
+                        + Plurals.of(totals.runs(), "runs"));
     }
 
     /** Report lines on skipped checks, because the spec is edited or the adapter reports too little. */
@@ -339,27 +346,27 @@ record RunSummary(
         if (skipsRules()) {
             lines.add("not checked: the message rules, which are proved only for the original actions");
         }
-        if (!counts.isExisting && !EditedChecks.SENDERS.isEmpty()) {
+        if (!counts.isExisting() && !EditedChecks.SENDERS.isEmpty()) {
             lines.add("not checked: that the port sends all messages of the edited "
                     + String.join(", ", EditedChecks.SENDERS));
         }
         // Each recovery check commits a client's value, which the servers should have applied.
-        boolean shouldHaveApplied = counts.recoveries > 0 && options.level() != Level.ELECTION;
-        if (shouldHaveApplied && !counts.hasAppliedValue && counts.isExisting) {
+        boolean shouldHaveApplied = counts.get(Count.RECOVERIES) > 0 && options.level() != Level.ELECTION;
+        if (shouldHaveApplied && !counts.has(Count.APPLIED_VALUES) && counts.isExisting()) {
             lines.add("not checked: state machines, because no server reported that it applied a committed value");
         }
-        if (counts.hasSkippedOutage) {
+        if (counts.has(Count.SKIPPED_OUTAGES)) {
             lines.add(
                     "not checked: progress with a minority down during some membership changes, where a correct design may stall");
         }
-        if (!counts.lacksStates || !showsAdvice) {
+        if (!counts.lacksStates() || !showsAdvice) {
             return lines;
         }
-        if (counts.describedMessages == 0) {
+        if (counts.get(Count.DESCRIBED_MESSAGES) == 0) {
             lines.add("not checked: that an idle cluster keeps its leader, which needs states or described messages");
             lines.add("checked: only client-visible behavior. Describe messages and writes with \"is\" to"
                     + " check the safety rules, which find rarer bugs");
-        } else if (counts.describedLogs == 0) {
+        } else if (counts.get(Count.DESCRIBED_LOG_WRITES) == 0) {
             lines.add("checked: client-visible behavior, and the vote and leader rules. Describe log writes"
                     + " with \"is\" to check the other three rules");
         }
@@ -379,17 +386,17 @@ record RunSummary(
                                 .collect(Collectors.joining(", ", "; not ", ""))));
         lines.add(format(
                 "timer-driven runs: %,d elections and %,d heartbeats on time; %s repeated, with identical output",
-                elections, counts.heartbeats, Plurals.of(totals.repeated(), "runs")));
+                elections, counts.get(Count.HEARTBEATS), Plurals.of(totals.repeated(), "runs")));
         addListLine(
                 lines,
                 "options: ",
                 ", ",
                 Stream.of(Extra.values())
                         .filter(options.extras()::contains)
-                        .map(extra -> format("%s %,d", extra.label(), counts.optionUses.getOrDefault(extra, 0))));
+                        .map(extra -> format("%s %,d", extra.label(), counts.uses(extra))));
         List<String> unchecked = new ArrayList<>(TraceEvent.STATE_FIELDS);
         unchecked.removeIf(field -> evidence.checked().getOrDefault(field, 0L) > 0);
-        if (counts.applied == 0 && options.level() != Level.ELECTION) {
+        if (counts.get(Count.APPLIED_ENTRIES) == 0 && options.level() != Level.ELECTION) {
             unchecked.add("apply");
         }
         addListLine(lines, "not checked, since the port does not report it: ", ", ", unchecked.stream());

@@ -1,6 +1,7 @@
 package dev.checkedraft.conform;
 
 import dev.checkedraft.core.Action;
+import dev.checkedraft.drive.Count;
 import dev.checkedraft.drive.RunCounts;
 import dev.checkedraft.drive.RunResult;
 import dev.checkedraft.port.PortCapabilities;
@@ -34,8 +35,8 @@ final class RunTotals {
         runs++;
         steps += result.steps().size();
         counts.add(result.counts());
-        repeatedRuns += wasRepeated && !counts.isExisting ? 1 : 0;
-        electionTimeouts += result.counts().timeouts.size();
+        repeatedRuns += wasRepeated && !counts.isExisting() ? 1 : 0;
+        electionTimeouts += result.counts().timeouts().size();
         evidence = evidence.plus(result.checker().evidence());
         result.setup().options().forEach(option -> optionRuns.merge(option, 1, Integer::sum));
         if (result.setup().voters() > 0) {
@@ -53,11 +54,19 @@ final class RunTotals {
             }
         }
         Map<String, Long> checked = new LinkedHashMap<>(evidence.checked());
-        if (counts.hasContents) {
-            checked.put("contents", counts.comparedRestores);
+        if (counts.has(Count.REPORTED_CONTENTS)) {
+            checked.put("contents", counts.get(Count.COMPARED_RESTORES));
         }
         return new ConformReport.Totals(
-                runs, steps, repeatedRuns, counts.crashes, counts.kills, counts.applied, events, checked, seconds());
+                runs,
+                steps,
+                repeatedRuns,
+                counts.get(Count.CRASHES),
+                counts.get(Count.KILLS),
+                counts.get(Count.APPLIED_ENTRIES),
+                events,
+                checked,
+                seconds());
     }
 
     double seconds() {

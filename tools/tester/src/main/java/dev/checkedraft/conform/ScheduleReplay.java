@@ -43,7 +43,7 @@ final class ScheduleReplay {
 
     /** Replays the schedule again until it fails, or enough replays have passed. */
     void repeat(TestCluster cluster) throws InterruptedException {
-        boolean isExisting = result.counts().isExisting;
+        boolean isExisting = result.counts().isExisting();
         while (result.failure() == null
                 && !result.findings().isOver()
                 && (replays <= cluster.maxAttempts()
@@ -64,7 +64,7 @@ final class ScheduleReplay {
     }
 
     private boolean isNondeterministic() {
-        return result.counts().isExisting && distinctTraces.size() > 1;
+        return result.counts().isExisting() && distinctTraces.size() > 1;
     }
 
     /** The replay to report: the one that failed, else the first in which all decisions applied, else the first. */
@@ -75,7 +75,7 @@ final class ScheduleReplay {
     /** The failure for a replay that did not execute the whole schedule; null if it did. */
     @Nullable
     Failure incomplete() {
-        int done = result.counts().lastDecision;
+        int done = result.context().lastDecision();
         if (result.findings().isOver() && done < schedule.size()) {
             String text = "an accepted finding ended the run after " + done + " of " + schedule.size() + " decisions";
             return undecided(result, text);
@@ -98,7 +98,7 @@ final class ScheduleReplay {
     /** A line that counts the decisions that did not apply and names the first; empty if all applied. */
     List<String> skippedLines() {
         // The decision that ended the run did apply, and later ones were never tried.
-        int tried = result.findings().isOver() ? result.counts().lastDecision - 1 : schedule.size();
+        int tried = result.findings().isOver() ? result.context().lastDecision() - 1 : schedule.size();
         List<LinkedSchedule.Item> skipped =
                 skippedItems(result).stream().filter(item -> item.id() <= tried).toList();
         if (skipped.isEmpty()) {
@@ -131,7 +131,7 @@ final class ScheduleReplay {
                             && !(input instanceof Decision.Heartbeat));
             if (item.id() <= schedule.required() || (schedule.required() < 0 && isThorough && isDeliveryOrRequest)) {
                 String why = decision.message() == null ? "" : ", because no such message was sent";
-                if (run.counts().isExisting
+                if (run.counts().isExisting()
                         && decision instanceof Decision.ChangeVoters change
                         && change.names().size() == 1
                         && !schedule.setup().options().contains(PortCapabilities.ONE_VOTER)) {

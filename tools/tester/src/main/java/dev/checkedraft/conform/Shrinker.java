@@ -213,7 +213,7 @@ final class Shrinker {
         best = failing;
         costLimit = cluster.cost() + budget;
         Minimizer.Trial trial = candidate -> attempt(runner, candidate);
-        if (best.counts().isExisting) {
+        if (best.counts().isExisting()) {
             removeIdleTicks(trial);
         }
         Minimizer.minimize(

@@ -2,6 +2,7 @@ package dev.checkedraft.conform;
 
 import dev.checkedraft.drive.Adapter;
 import dev.checkedraft.drive.ClusterRun;
+import dev.checkedraft.drive.Count;
 import dev.checkedraft.drive.DrivenProcess;
 import dev.checkedraft.drive.RunFindings;
 import dev.checkedraft.drive.RunResult;
@@ -218,8 +219,9 @@ final class TestCluster implements AutoCloseable {
     }
 
     private String situation(ClusterRun run) {
-        return "The last input went to " + run.context.activeNode() + ", " + Diagnosis.stepText(run.context.step())
-                + ". The schedule is not shrunk.\n" + ConformReport.replayAdvice(isPort(), run.scheduleSoFar());
+        return "The last input went to " + run.context().activeNode() + ", "
+                + Diagnosis.stepText(run.context().step()) + ". The schedule is not shrunk.\n"
+                + ConformReport.replayAdvice(isPort(), run.scheduleSoFar());
     }
 
     /** The shortest run for each safety violation or incomplete run, which a report must not omit. Thread-safe. */
@@ -229,7 +231,7 @@ final class TestCluster implements AutoCloseable {
 
     /** A run's cost in inputs. Idle ticks are discounted, so that long timeouts do not reduce the search. */
     private static long cost(RunResult result) {
-        long total = result.counts().inputs;
+        long total = result.counts().get(Count.INPUTS);
         // A recovery check is one step with many inputs. Its idle ticks cannot be identified, so charge all inputs.
         long active = result.records().stream().anyMatch(StepRecord::isCheck)
                 ? total

@@ -1,7 +1,6 @@
 package dev.checkedraft.drive;
 
 import dev.checkedraft.core.Message;
-import dev.checkedraft.core.Message.AppendEntries;
 import dev.checkedraft.core.MessageKind;
 import dev.checkedraft.core.Voters;
 import dev.checkedraft.drive.RunResult.StepAnswer;
@@ -12,7 +11,6 @@ import dev.checkedraft.port.PortMessage;
 import dev.checkedraft.safety.rules.Position;
 import dev.checkedraft.schedule.Cluster;
 import dev.checkedraft.schedule.Decision;
-import dev.checkedraft.schedule.Decision.Append;
 import dev.checkedraft.schedule.Decision.ChangeVoters;
 import dev.checkedraft.schedule.Decision.CheckProgress;
 import dev.checkedraft.schedule.Decision.Compact;
@@ -24,12 +22,10 @@ import dev.checkedraft.schedule.Decision.Duplicate;
 import dev.checkedraft.schedule.Decision.ForPorts;
 import dev.checkedraft.schedule.Decision.HealAll;
 import dev.checkedraft.schedule.Decision.Input;
-import dev.checkedraft.schedule.Decision.Propose;
 import dev.checkedraft.schedule.Decision.Read;
 import dev.checkedraft.schedule.Decision.Recover;
 import dev.checkedraft.schedule.Decision.Restart;
 import dev.checkedraft.schedule.Decision.Send;
-import dev.checkedraft.schedule.Decision.Timeout;
 import dev.checkedraft.schedule.Decision.Transfer;
 import dev.checkedraft.schedule.LinkedSchedule;
 import dev.checkedraft.schedule.LinkedSchedule.Item;
@@ -40,7 +36,6 @@ import dev.checkedraft.schedule.Schedule;
 import dev.checkedraft.schedule.Setup;
 import dev.checkedraft.trace.Quorums;
 import java.util.ArrayList;
-import java.util.Collections;
 import java.util.Comparator;
 import java.util.List;
 import java.util.Set;
@@ -55,19 +50,18 @@ public final class ClusterRun implements Cluster {
     /** The name of the finding for a single-node cluster that elects no leader. Some implementations need peers. */
     public static final String STUCK_ALONE = "StuckAlone";
 
-    public final Level level;
-    public final RunContext context;
-    public final SpecChecker checker;
-    public final RunFindings findings;
-    public final RunMonitor monitor;
-    public final RunCounts counts = new RunCounts();
-    public final RunHistory history;
-    public final Voters initialVoters;
+    private final Level level;
+    private final RunContext context;
+    private final SpecChecker checker;
+    private final RunFindings findings;
+    private final RunMonitor monitor;
+    private final RunHistory history;
+    private final Voters initialVoters;
     /** A port's answers, which the determinism check compares with those of a second run. */
     private final List<StepAnswer> answers = new ArrayList<>();
 
     private final Setup setup;
-    final Adapter adapter;
+    private final Adapter adapter;
     private final List<String> options;
     private final BooleanSupplier killsProcess;
     private final RunNetwork network;
@@ -98,7 +92,7 @@ public final class ClusterRun implements Cluster {
         this.adapter = adapter;
         this.context = new RunContext(findings);
         this.checker = new SpecChecker(spec, context);
-        this.history = context.history;
+        this.history = context.history();
         this.initialVoters = setup.firstVoters();
         this.killsProcess = killsProcess;
         this.options = adapter.options(setup);
@@ -144,17 +138,16 @@ public final class ClusterRun implements Cluster {
         }
         processes.checkForUnsolicitedOutput();
         if (findings.needsConfirmation()) {
-            Stream.ofNullable(context.hasStates() ? checker.unconfirmed() : monitor.unconfirmed)
+            Stream.ofNullable(context.hasStates() ? checker.unconfirmed() : monitor.unconfirmed())
                     .forEach(findings::add);
         }
-        counts.checked.add(monitor.checked(adapter.isPort() && level == Level.ELECTION));
-        counts.hasContents = monitor.contents.hasReports();
-        counts.comparedRestores = monitor.contents.comparedRestores();
-        counts.partlyValidated += checker.isTracing() && !checker.isValidating() ? 1 : 0;
+        monitor.countChecks(adapter.discardsAppendEntries(level));
+        if (checker.isTracing() && !checker.isValidating()) {
+            context.count(Count.PARTLY_VALIDATED_RUNS);
+        }
         LinkedSchedule schedule =
                 new LinkedSchedule(setup, records.stream().map(StepRecord::item).toList());
-        return new RunResult(
-                schedule, records, findings.worst(), checker, processes.conversations(), answers, counts, context);
+        return new RunResult(schedule, records, findings.worst(), checker, processes.conversations(), answers, context);
     }
 
     private void stop(DrivenNode node) {
@@ -193,6 +186,18 @@ public final class ClusterRun implements Cluster {
 
     // Called by nodes -------------------------------------------------------------------------------------------------
 
+    public RunContext context() {
+        return context;
+    }
+
+    public SpecChecker checker() {
+        return checker;
+    }
+
+    public RunMonitor monitor() {
+        return monitor;
+    }
+
     public void add(DrivenNode node) {
         nodes.add(node);
     }
@@ -222,7 +227,7 @@ public final class ClusterRun implements Cluster {
         } finally {
             history.end();
             for (NetworkMessage sent : network.sent.subList(sentBefore, network.sent.size())) {
-                sent.maxSnapshotIndex = monitor.machines.maxSnapshotIndex(sent.from());
+                sent.maxSnapshotIndex = monitor.machines().maxSnapshotIndex(sent.from());
             }
         }
     }
@@ -246,15 +251,7 @@ public final class ClusterRun implements Cluster {
 
     @Override
     public boolean step(Decision decision) {
-        // After a synthetic AppendEntries, an existing implementation's findings are capped at "deviates". So send one
-        // only if trace validation can detect deviations, and only before the first finding.
-        boolean skipsSyntheticSend = input(decision) instanceof Send
-                && !adapter.isPort()
-                && !(checker.isTracing() && findings.all().isEmpty());
-        // Generated schedules skip election timeouts of an existing implementation's presumed leader. A saved schedule
-        // may still contain them.
-        boolean skipsTimeout = input(decision) instanceof Timeout && !adapter.isPort() && leads(decision.node());
-        return level.includes(decision) && !skipsSyntheticSend && !skipsTimeout && execute(assignIdAndLink(decision));
+        return level.includes(decision) && adapter.isWorthTrying(decision, this) && execute(assignIdAndLink(decision));
     }
 
     /** Runs the liveness check. */
@@ -317,12 +314,13 @@ public final class ClusterRun implements Cluster {
     /** Executes a step. Returns false if it is not applicable, such as the delivery of a message that was not sent. */
     public boolean execute(Item step) {
         lastStepId = Math.max(lastStepId, step.id());
-        counts.lastDecision = isRecovering ? counts.lastDecision : step.id();
-        // CrashWithin is only for existing implementations, and CrashDuring only for ports.
-        if (adapter.isPort() ? step.decision() instanceof CrashWithin : step.decision() instanceof CrashDuring) {
+        if (!isRecovering) {
+            context.beginDecision(step.id());
+        }
+        if (!adapter.supports(step.decision())) {
             return false;
         }
-        List<Decision> parts = adapter.isPort() ? splitForPort(step.decision()) : List.of();
+        List<Decision> parts = adapter.split(step.decision());
         if (!parts.isEmpty()) {
             return parts.stream().allMatch(part -> execute(new Item(step.id(), part)));
         }
@@ -354,21 +352,6 @@ public final class ClusterRun implements Cluster {
         boolean crossesPartition = input(decision) != null && links().isCut(message.from(), message.to());
         boolean duplicates = !message.isInFlight() || decision instanceof Duplicate;
         return !crossesPartition && !(duplicates && adapter.hasOrderedLinks());
-    }
-
-    /** Splits a decision that a port cannot execute in one step. Returns an empty list for any other decision. */
-    private static List<Decision> splitForPort(Decision decision) {
-        CrashDuring crash = decision instanceof CrashDuring during ? during : null;
-        if (input(decision) instanceof Append append) {
-            Propose propose = new Propose(append.node(), append.value());
-            List<Decision> parts = new ArrayList<>(Collections.nCopies(append.count() - 1, propose));
-            parts.add(crash == null ? propose : new CrashDuring(propose, crash.sent()));
-            return Collections.unmodifiableList(parts);
-        } else if (crash != null && crash.input() instanceof Send send) {
-            // The tester sends this message, so the port cannot crash in the middle of it.
-            return crash.sent() > 0 ? List.of(send, new Crash(send.node())) : List.of(new Crash(send.node()));
-        }
-        return List.of();
     }
 
     /** Dispatches a decision to the recovery check, the network or a node. Returns whether it was applicable. */
@@ -416,7 +399,7 @@ public final class ClusterRun implements Cluster {
         if (input instanceof Send send) {
             boolean applies = canSend(send) && node.canSendSlice(send.after());
             if (applies) {
-                node.sendSlice(syntheticAppendEntries(node, send));
+                node.sendSlice(node.syntheticAppendEntries(send));
             }
             return applies;
         } else if ((input instanceof ForPorts optional && !hasOption(requiredOption(optional)))
@@ -438,30 +421,14 @@ public final class ClusterRun implements Cluster {
     }
 
     private void crash(DrivenNode node) {
-        counts.crashes++;
+        context.count(Count.CRASHES);
         if (node.isUp()) {
             node.crash();
         }
         if (!adapter.processes().isEmpty() && killsProcess.getAsBoolean()) {
-            counts.kills++;
+            context.count(Count.KILLS);
             adapter.processes().get(node.number - 1).kill();
         }
-    }
-
-    /**
-     * Creates a synthetic AppendEntries that a correct leader could send: any slice of its log, with any commit index
-     * up to its own. This exposes follower bugs that the implementation's own leader never triggers.
-     */
-    private static AppendEntries syntheticAppendEntries(DrivenNode leader, Send send) {
-        int after = (int) send.after();
-        return new AppendEntries(
-                leader.currentTerm(),
-                leader.name,
-                NodeIds.name(send.to()),
-                after,
-                leader.termAt(after),
-                leader.entries(after, send.count()),
-                send.commit());
     }
 
     /** Stops all faults, and checks that the cluster recovers. */
@@ -471,7 +438,7 @@ public final class ClusterRun implements Cluster {
             if (latestLeader() > 0) {
                 node(latestLeader()).checkRecoveredLeader();
             }
-            counts.recoveries++;
+            context.count(Count.RECOVERIES);
         }
     }
 
@@ -500,8 +467,8 @@ public final class ClusterRun implements Cluster {
         // A replay may recover in a different number of substeps, so later steps must not refer to them.
         network.mergeSteps(sentBefore, stepRecord.id);
         lastStepId = idsBefore;
-        if (adapter.isPort() && !checker.isValidating()) {
-            return false; // a port need not report its state, so only trace validation shows whether it has recovered
+        if (!adapter.showsProgress(this)) {
+            return false;
         } else if (stall != null) {
             Failure failure =
                     context.failed(Failure.Kind.STUCK, stall, diagnosis.get()).failure();
@@ -517,11 +484,10 @@ public final class ClusterRun implements Cluster {
     }
 
     private void executeSubstep(Decision decision) {
-        // Schedules omit a port's optional-feature messages, so recorded substeps could not reproduce the check.
-        if (adapter.isPort() && hasOptions()) {
-            performWithinStep(decision);
-        } else {
+        if (adapter.canReplayProgressChecks(this)) {
             execute(assignIdAndLink(decision));
+        } else {
+            performWithinStep(decision);
         }
     }
 
@@ -540,6 +506,40 @@ public final class ClusterRun implements Cluster {
     }
 
     // State for schedulers --------------------------------------------------------------------------------------------
+
+    public Level level() {
+        return level;
+    }
+
+    boolean isPort() {
+        return adapter.isPort();
+    }
+
+    /** Whether the nodes report their states. If not, roles and terms are estimates. */
+    public boolean hasStates() {
+        return context.hasStates();
+    }
+
+    /** The number of the current step; 0 before the first. */
+    public int stepNumber() {
+        return context.step();
+    }
+
+    /** The number of entries that all nodes together have applied. */
+    public long appliedCount() {
+        return context.counts().get(Count.APPLIED_ENTRIES);
+    }
+
+    /** Whether any node has applied this value. */
+    public boolean hasApplied(String value) {
+        return history.upTo(context.step()).stream()
+                .flatMap(event -> event.applied.stream())
+                .anyMatch(applied -> applied.value().equals(value));
+    }
+
+    public Voters initialVoters() {
+        return initialVoters;
+    }
 
     DrivenNode node(int number) {
         return nodes.get(number - 1);
@@ -577,10 +577,10 @@ public final class ClusterRun implements Cluster {
 
     /** A node that lacks the last applied value but could probably win an election; 0 if there is none. */
     public int candidateWithoutLastValue() {
-        boolean areLogsUnknown = counts.describedLogs == 0 && !context.hasStates();
+        boolean areLogsUnknown = !context.counts().has(Count.DESCRIBED_LOG_WRITES) && !context.hasStates();
         for (DrivenNode node : areLogsUnknown ? List.<DrivenNode>of() : nodes) {
             if (!node.isWitness()
-                    && !monitor.machines.hasLastValue(node.log())
+                    && !monitor.machines().hasLastValue(node.log())
                     && node.voters()
                             .isQuorum(likelyVoters(node.number).stream()
                                     .map(NodeIds::name)

@@ -22,12 +22,12 @@ public final class DrivenAvailability extends AvailabilityCheck {
 
     public DrivenAvailability(ClusterRun run, Consumer<Decision> executor) {
         super(run, decision -> {
-            if (run.level.includes(decision)) {
+            if (run.level().includes(decision)) {
                 executor.accept(decision);
             }
         });
         this.run = run;
-        this.isPort = run.adapter.isPort();
+        this.isPort = run.isPort();
     }
 
     /**
@@ -39,7 +39,7 @@ public final class DrivenAvailability extends AvailabilityCheck {
         boolean hasAllValues = run.witnesses().isEmpty()
                 || IntStream.rangeClosed(1, run.setup().nodes())
                         .allMatch(node -> nodes.contains(node) || run.node(node).isWitness());
-        if (nodes.isEmpty() || run.level != Level.ALL || !hasAllValues) {
+        if (nodes.isEmpty() || run.level() != Level.ALL || !hasAllValues) {
             return false;
         }
         List<DrivenNode> running = nodes.stream().map(run::node).toList();
@@ -90,11 +90,11 @@ public final class DrivenAvailability extends AvailabilityCheck {
 
     @Override
     protected void skip() {
-        run.counts.hasSkippedOutage = true;
+        run.context().count(Count.SKIPPED_OUTAGES);
     }
 
     private boolean changesVotersOnCommit() {
-        TraceHeader header = run.checker.header();
+        TraceHeader header = run.checker().header();
         Membership membership = header == null ? null : header.membership();
         return membership != null && !membership.onAppend();
     }
@@ -118,7 +118,7 @@ public final class DrivenAvailability extends AvailabilityCheck {
     /** Without reported states, only described messages show an election. */
     @Override
     protected long stableTerm() {
-        return run.context.hasStates()
+        return run.hasStates()
                 ? up.stream().mapToLong(run::currentTerm).max().orElse(0)
                 : run.messages().stream()
                         .mapToLong(message -> message.description == null ? 0 : message.description.term())

@@ -8,6 +8,7 @@ import dev.checkedraft.port.Extra;
 import dev.checkedraft.port.Failure;
 import dev.checkedraft.schedule.Decision;
 import dev.checkedraft.schedule.Decision.Input;
+import dev.checkedraft.schedule.Decision.Send;
 import dev.checkedraft.schedule.NodeIds;
 import java.util.ArrayList;
 import java.util.List;
@@ -20,11 +21,17 @@ import org.checkerframework.checker.nullness.qual.Nullable;
  */
 public abstract class DrivenNode implements NodeView {
     protected final ClusterRun run;
+    protected final RunContext context;
+    protected final SpecChecker checker;
+    protected final RunMonitor monitor;
     public final int number;
     public final String name;
 
     protected DrivenNode(ClusterRun run, int number) {
         this.run = run;
+        this.context = run.context();
+        this.checker = run.checker();
+        this.monitor = run.monitor();
         this.number = number;
         this.name = NodeIds.name(number);
     }
@@ -46,6 +53,22 @@ public abstract class DrivenNode implements NodeView {
     /** Whether the tester may synthesize an AppendEntries from this leader with the entries after this index. */
     protected boolean canSendSlice(long after) {
         return true;
+    }
+
+    /**
+     * Creates a synthetic AppendEntries that a correct leader could send: any slice of its log, with any commit index
+     * up to its own. This exposes follower bugs that the implementation's own leader never triggers.
+     */
+    final AppendEntries syntheticAppendEntries(Send send) {
+        int after = (int) send.after();
+        return new AppendEntries(
+                currentTerm(),
+                name,
+                NodeIds.name(send.to()),
+                after,
+                termAt(after),
+                entries(after, send.count()),
+                send.commit());
     }
 
     /** Sends a synthetic AppendEntries with a range ("slice") of this leader's log, on the leader's behalf. */
@@ -121,7 +144,7 @@ public abstract class DrivenNode implements NodeView {
         if (run.hasOption(Extra.MEMBERS)) {
             List<Entry> log = log();
             int committed = Math.clamp(commitIndex(), 0, log.size());
-            possible.add(latestVoters(log.subList(0, committed), run.initialVoters));
+            possible.add(latestVoters(log.subList(0, committed), run.initialVoters()));
             log.stream()
                     .skip(committed)
                     .flatMap(entry -> Stream.ofNullable(entry.voters()))

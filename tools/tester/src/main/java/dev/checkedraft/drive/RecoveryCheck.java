@@ -70,7 +70,7 @@ final class RecoveryCheck {
 
     RecoveryCheck(ClusterRun run, int ticks, Consumer<Decision> executor) {
         this.run = run;
-        this.isPort = run.adapter.isPort();
+        this.isPort = run.isPort();
         this.ticks = ticks;
         this.diagnosis = new StallDiagnosis(run);
         this.executor = diagnosis.observing(executor);
@@ -105,7 +105,7 @@ final class RecoveryCheck {
     }
 
     private @Nullable String commit(ProgressCheck progress) {
-        return run.context.hasStates() ? commitProposal(progress) : applyProposal(progress);
+        return run.hasStates() ? commitProposal(progress) : applyProposal(progress);
     }
 
     private boolean mustCommit(int node) {
@@ -114,14 +114,15 @@ final class RecoveryCheck {
 
     /** Explains a stall: its likely cause, if clear, and an existing implementation's final server states. */
     List<String> diagnose() {
-        if (!run.context.hasStates()) {
+        if (!run.hasStates()) {
             return repeatedMessages();
         }
         // StallDiagnosis cannot interpret an existing implementation's native messages for these features.
         boolean isOpaque =
                 Stream.of(Extra.PRE_VOTE, Extra.SNAPSHOTS, Extra.MEMBERS).anyMatch(run::hasOption);
         // After a deviation, the stall is probably its consequence, and a guess would distract from it.
-        boolean guesses = (isPort || !isOpaque) && run.findings.unknown().isEmpty();
+        boolean guesses =
+                (isPort || !isOpaque) && run.context().findings().unknown().isEmpty();
         List<String> lines = new ArrayList<>(guesses ? diagnosis.explain(run.latestLeader()) : List.of());
         if (!isPort && highestTerm() > termAtStart + 1) {
             lines.add("since the last fault, the highest term increased from " + termAtStart + " to " + highestTerm());
@@ -229,7 +230,7 @@ final class RecoveryCheck {
 
     /** The check for nodes that report no state: proposes to all nodes periodically, until all apply a new value. */
     private @Nullable String applyProposal(ProgressCheck progress) {
-        StateMachineCheck machines = run.monitor.machines;
+        StateMachineCheck machines = run.monitor().machines();
         long lastValueAtStart = machines.lastValueIndex();
         long appliedAt = 0;
         String missing = "";
@@ -261,7 +262,7 @@ final class RecoveryCheck {
 
     private @Nullable String missingValue(long index) {
         for (int node = 1; node <= run.setup().nodes(); node++) {
-            long last = run.monitor.machines.lastApplied(node);
+            long last = run.monitor().machines().lastApplied(node);
             if (last < index && mustCommit(node) && !run.node(node).isWitness()) {
                 return "a new value is applied at index " + index + ", but " + NodeIds.name(node) + " has applied "
                         + (last == 0 ? "nothing" : "only up to index " + last);

@@ -1,19 +1,57 @@
 package dev.checkedraft.drive;
 
+import dev.checkedraft.port.Extra;
 import dev.checkedraft.port.Failure;
 import java.util.List;
 
-/** The state of a run that its nodes and checkers share: the current step and node, the findings and the history. */
+/** The state of a run that its nodes and checkers share: the current step and node, findings, history and counts. */
 public final class RunContext {
-    public final RunFindings findings;
-    public final RunHistory history = new RunHistory();
+    private final RunFindings findings;
+    private final RunHistory history = new RunHistory();
+    private final RunCounts counts = new RunCounts();
 
     private int step = 0;
+    private int lastDecision = 0;
     private String activeNode = "";
     private boolean hasStates = true;
 
     public RunContext(RunFindings findings) {
         this.findings = findings;
+    }
+
+    public RunFindings findings() {
+        return findings;
+    }
+
+    public RunHistory history() {
+        return history;
+    }
+
+    public RunCounts counts() {
+        return counts;
+    }
+
+    public void count(Count count) {
+        counts.add(count, 1);
+    }
+
+    /** Counts a use of an optional feature. */
+    public void used(Extra feature) {
+        counts.add(feature, 1);
+    }
+
+    /** Records an election timeout that expired after exactly this many ticks. */
+    public void timedOut(int node, int ticks) {
+        counts.timeouts().add(new RunCounts.ElapsedTimeout(node, ticks));
+    }
+
+    void beginDecision(int stepId) {
+        lastDecision = stepId;
+    }
+
+    /** The step ID of the last decision that was started, excluding the substeps of a progress check. */
+    public int lastDecision() {
+        return lastDecision;
     }
 
     void beginStep(int number) {
@@ -27,6 +65,7 @@ public final class RunContext {
 
     public void disableStates() {
         hasStates = false;
+        count(Count.STATELESS_RUNS);
     }
 
     /** The number of the current step; 0 before the first. */

@@ -34,9 +34,9 @@ public final class RunMonitor {
     /** Whether harmless deviations are reported. False in runs that look only for safety violations. */
     private final boolean reportsDeviations;
 
-    public final StateMachineCheck machines;
+    private final StateMachineCheck machines;
 
-    final ContentsCheck contents = new ContentsCheck();
+    private final ContentsCheck contents = new ContentsCheck();
 
     @SuppressWarnings("nullness:methodref.receiver.bound") // its constructor reports nothing
     private final ReportedStateCheck reportedStates = new ReportedStateCheck(this::onViolation);
@@ -46,9 +46,7 @@ public final class RunMonitor {
     /** Whether a rule was violated that the user has not listed as known. Later violations are only consequences. */
     private boolean isUnsafe = false;
 
-    /** The first acknowledgement that a node without states does not back with its log; null if there is none. */
-    @Nullable
-    Failure unconfirmed = null;
+    private @Nullable Failure unconfirmed = null;
 
     RunMonitor(int nodes, boolean hasSnapshots, RunContext context, boolean reportsDeviations) {
         this.context = context;
@@ -68,32 +66,44 @@ public final class RunMonitor {
                 this::onContradiction);
         rules = started;
         started.start();
-        machines.committedLog.start(nodes);
+        machines.committedLog().start(nodes);
         nodes.forEach(
-                node -> machines.snapshots.onPersist(node.number, node.log().size()));
+                node -> machines.snapshots().onPersist(node.number, node.log().size()));
     }
 
-    /** What the checks have and have not been able to verify so far. */
-    Checked checked(boolean discardsAppendEntries) {
+    public StateMachineCheck machines() {
+        return machines;
+    }
+
+    /** The first acknowledgement that a node without states does not back with its log; null if there is none. */
+    @Nullable
+    Failure unconfirmed() {
+        return unconfirmed;
+    }
+
+    /** Adds to the run's counts what the checks have and have not been able to verify. Called at the end of the run. */
+    void countChecks(boolean discardsAppendEntries) {
         String whyUnseen = discardsAppendEntries ? UncheckedReasons.ELECTION_LEVEL : UncheckedReasons.NO_LEADER_MESSAGE;
         Checked all = (context.hasStates() && EditedChecks.skipsRules()) || rules == null
                 ? new Checked()
                 : rules.checked(reportedStates.termsWithLeaders(), whyUnseen);
         all.add(machines.checked());
-        return all;
+        context.counts().checked().add(all);
+        context.counts().add(Count.COMPARED_RESTORES, contents.comparedRestores());
     }
 
     private void onViolation(RuleViolation violation) {
         if (!isUnsafe) {
             Rule rule = violation.rule();
-            context.findings.add(finding(
-                            Failure.Kind.UNSAFE,
-                            Grade.UNSAFE,
-                            rule.label(),
-                            violation.text(),
-                            Rule.quote(rule.statement()))
-                    .blaming(new Blame(violation.server(), rule, rule.statement())));
-            isUnsafe = context.findings.unknown().stream()
+            context.findings()
+                    .add(finding(
+                                    Failure.Kind.UNSAFE,
+                                    Grade.UNSAFE,
+                                    rule.label(),
+                                    violation.text(),
+                                    Rule.quote(rule.statement()))
+                            .blaming(new Blame(violation.server(), rule, rule.statement())));
+            isUnsafe = context.findings().unknown().stream()
                     .anyMatch(failure -> failure.blame().brokenRule() == rule);
         }
     }
@@ -103,7 +113,7 @@ public final class RunMonitor {
         if (!context.hasStates() && reportsDeviations) {
             if (rule == Rule.UP_TO_DATE
                     && unconfirmed == null
-                    && !context.findings.known().contains(CONTRADICTION)) {
+                    && !context.findings().known().contains(CONTRADICTION)) {
                 unconfirmed = Failure.unconfirmed(context.step(), rule, text);
             }
             addFinding(
@@ -115,7 +125,7 @@ public final class RunMonitor {
     }
 
     private void addFinding(Failure.Kind kind, Grade grade, String name, String text, String... details) {
-        context.findings.add(finding(kind, grade, name, text, details));
+        context.findings().add(finding(kind, grade, name, text, details));
     }
 
     private Failure finding(Failure.Kind kind, Grade grade, String name, String text, String... details) {
@@ -127,12 +137,12 @@ public final class RunMonitor {
     void onReceive(DrivenNode node, NetworkMessage delivered) {
         ReportedMessage message = delivered.description;
         if (message == null) {
-            machines.snapshots.onUndescribedMessage(node.number, delivered.maxSnapshotIndex);
+            machines.snapshots().onUndescribedMessage(node.number, delivered.maxSnapshotIndex);
         } else if (rules != null) {
             rules.onReceive(node, message);
             reportedStates.onReceive(node, message);
             if (message.hasEntries() && message.entries().isEmpty()) { // only a size is given, as for a snapshot
-                machines.snapshots.onOffer(node.number, message.lastIndex());
+                machines.snapshots().onOffer(node.number, message.lastIndex());
             }
         }
     }
@@ -156,7 +166,7 @@ public final class RunMonitor {
                 && message.isResponseTo(handled)
                 && message.term() > handled.term()
                 && handled.isSnapshot()) {
-            machines.snapshots.onReject(node.number, handled.lastIndex());
+            machines.snapshots().onReject(node.number, handled.lastIndex());
         }
     }
 
@@ -168,7 +178,7 @@ public final class RunMonitor {
     }
 
     public void onState(DrivenNode node, ReportedState state) {
-        if (!context.findings.isOver()) {
+        if (!context.findings().isOver()) {
             reportedStates.onState(node, state);
         }
     }
@@ -179,7 +189,7 @@ public final class RunMonitor {
             rules.onLogGap(node);
         }
         reportedStates.forgetLog(node);
-        machines.committedLog.forgetLogs();
+        machines.committedLog().forgetLogs();
     }
 
     /** Checks what a crash has lost; {@code before} is the node's log before the crash. */
@@ -194,16 +204,29 @@ public final class RunMonitor {
     // Client-visible behavior -----------------------------------------------------------------------------------------
 
     public void onPropose(String value) {
-        machines.committedLog.proposed(value);
+        machines.committedLog().proposed(value);
     }
 
     /**
      * Checks an applied value, and records a finding if data is lost.
      *
      * @param term the entry's term; {@link ReportedMessage#UNKNOWN} if the node does not report it
+     * @param contentsAfter the state machine right after the entry; null if it is not reported
      * @return a description of any milder problem; otherwise null
      */
-    public @Nullable String onApply(DrivenNode node, long index, long term, String value) {
+    public @Nullable String onApply(
+            DrivenNode node, long index, long term, String value, @Nullable String contentsAfter) {
+        context.count(Count.APPLIED_ENTRIES);
+        if (!value.isEmpty()) {
+            context.count(Count.APPLIED_VALUES);
+        }
+        context.history().applied(index, value, contentsAfter);
+        String mildProblem = checkValue(node, index, term, value);
+        checkContents(node, index, contentsAfter);
+        return mildProblem;
+    }
+
+    private @Nullable String checkValue(DrivenNode node, long index, long term, String value) {
         if (rules != null) {
             rules.onApply(node, index, term, value);
         }
@@ -220,15 +243,19 @@ public final class RunMonitor {
     }
 
     /** Checks a state machine's contents after an entry, unless an accepted loss already explains any difference. */
-    public void onContents(DrivenNode node, long index, @Nullable String text) {
+    private void checkContents(DrivenNode node, long index, @Nullable String text) {
+        if (text != null) {
+            context.count(Count.REPORTED_CONTENTS);
+        }
         String problem = contents.onApply(node.number, index, text);
-        if (problem != null && context.findings.all().stream().noneMatch(Failure::losesValue)) {
+        if (problem != null && context.findings().all().stream().noneMatch(Failure::losesValue)) {
             addFinding(Failure.Kind.APPLIED, Grade.LOSES_DATA, ContentsCheck.DIFFERENT_CONTENTS, problem);
         }
     }
 
     /** Checks that an index that a state machine has skipped holds no client value. */
     public void onSkip(DrivenNode node, long index) {
+        context.history().skipped(index);
         StateMachineCheck.Problem problem = machines.onApply(node.number, index, null, index);
         if (problem != null) {
             addFinding(
@@ -241,7 +268,7 @@ public final class RunMonitor {
 
     public void onReadStart(DrivenNode node, String read) {
         machines.onReadStart(read, node.number);
-        context.history.readArrives(read);
+        context.history().readArrives(read);
     }
 
     /**
@@ -253,10 +280,11 @@ public final class RunMonitor {
     public void onReadResult(DrivenNode node, String read, long readIndex, long mayWaitFor) {
         String missed = machines.checkRead(read, node.number, readIndex);
         if (missed != null && !machines.covers(read, mayWaitFor)) {
-            context.history.answeredStale(read);
+            context.history().answeredStale(read);
             String text = node.name + " answered a read without " + missed;
-            context.findings.add(finding(Failure.Kind.APPLIED, Grade.LOSES_DATA, Rule.READ.label(), text)
-                    .blaming(new Blame(node.name, Rule.READ, "")));
+            context.findings()
+                    .add(finding(Failure.Kind.APPLIED, Grade.LOSES_DATA, Rule.READ.label(), text)
+                            .blaming(new Blame(node.name, Rule.READ, "")));
         } else if (missed != null && machines.wasSubmittedTo(read, node.number)) {
             addFinding(
                     Failure.Kind.APPLIED,

@@ -20,7 +20,7 @@ final class RunProcesses {
         this.processes = processes;
         this.nodes = nodes;
         this.context = context;
-        this.findings = context.findings;
+        this.findings = context.findings();
     }
 
     void beginRun() {

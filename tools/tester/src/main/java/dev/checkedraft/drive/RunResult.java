@@ -30,7 +30,6 @@ public record RunResult(
         SpecChecker checker,
         List<Conversation> conversations,
         List<StepAnswer> answers,
-        RunCounts counts,
         RunContext context) {
 
     /** A port's answer, with the number of its step; 0 for the initial start. */
@@ -78,12 +77,16 @@ public record RunResult(
         return schedule.with(items);
     }
 
+    public RunCounts counts() {
+        return context.counts();
+    }
+
     public RunHistory history() {
-        return context.history;
+        return context.history();
     }
 
     public RunFindings findings() {
-        return context.findings;
+        return context.findings();
     }
 
     /** Returns this result cut off after the step of a finding, which becomes its failure. */
@@ -96,11 +99,10 @@ public record RunResult(
                 checker,
                 conversations,
                 answers,
-                counts,
                 context);
     }
 
     public RunResult with(@Nullable Failure other) {
-        return new RunResult(schedule, records, other, checker, conversations, answers, counts, context);
+        return new RunResult(schedule, records, other, checker, conversations, answers, context);
     }
 }

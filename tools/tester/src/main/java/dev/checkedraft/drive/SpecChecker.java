@@ -92,7 +92,7 @@ public final class SpecChecker implements TraceSink {
     public SpecChecker(Spec spec, RunContext context) {
         this.spec = spec;
         this.context = context;
-        this.findings = context.findings;
+        this.findings = context.findings();
         this.isValidatorActive = spec != Spec.NONE;
     }
 
@@ -378,9 +378,10 @@ public final class SpecChecker implements TraceSink {
             Advice advice = (isStrict() && event.action().raft() == null)
                     ? new Advice(noSuchStep, List.of(), List.of())
                     : advisor.apply(divergence, explanation);
-            Deviation deviation = new Deviation(event, explanation, advice, context.history.arriving());
+            Deviation deviation =
+                    new Deviation(event, explanation, advice, context.history().arriving());
             deviations.add(deviation);
-            return deviation.toFailure(this, context.history, context.step());
+            return deviation.toFailure(this, context.history(), context.step());
         } else if (verdict instanceof Verdict.Unsafe unsafe) {
             return new Failure(
                     Failure.Kind.DIVERGED,
@@ -402,7 +403,7 @@ public final class SpecChecker implements TraceSink {
                 .filter(deviation -> failure.kind() == Failure.Kind.DIVERGED
                         && deviation.explanation().name().equals(failure.name()))
                 .findFirst()
-                .map(deviation -> deviation.toFailure(this, context.history, failure.step()))
+                .map(deviation -> deviation.toFailure(this, context.history(), failure.step()))
                 .orElse(failure);
     }
 

@@ -2,7 +2,10 @@ package dev.checkedraft.existing;
 
 import dev.checkedraft.core.MessageKind;
 import dev.checkedraft.drive.ClusterRun;
+import dev.checkedraft.drive.Count;
 import dev.checkedraft.drive.RunAborted;
+import dev.checkedraft.drive.RunContext;
+import dev.checkedraft.drive.RunMonitor;
 import dev.checkedraft.drive.check.SnapshotBounds;
 import dev.checkedraft.existing.Deeds.Applied;
 import dev.checkedraft.existing.Deeds.Deed;
@@ -22,7 +25,13 @@ import org.checkerframework.checker.nullness.qual.Nullable;
  * and fsyncs go to its simulated disk, messages to the network, and applied values and read results to the safety
  * checks.
  */
-record EffectProcessor(ClusterRun run, ExistingNode node, SimulatedDisk disk, ReceivedMessages received) {
+record EffectProcessor(
+        ClusterRun run,
+        RunContext context,
+        RunMonitor monitor,
+        ExistingNode node,
+        SimulatedDisk disk,
+        ReceivedMessages received) {
     /**
      * The input that caused the effects.
      *
@@ -57,14 +66,16 @@ record EffectProcessor(ClusterRun run, ExistingNode node, SimulatedDisk disk, Re
             } else if (effect instanceof Deeds.Handles queued) {
                 handled = received.descriptionOf(queued);
             } else if (!disk.leavesNoGap(effect)) {
-                run.monitor.onLogGap(node);
+                monitor.onLogGap(node);
             }
-            run.counts.describedLogs += Step.changesLog(effect) ? 1 : 0;
+            if (Step.changesLog(effect)) {
+                context.count(Count.DESCRIBED_LOG_WRITES);
+            }
             disk.apply(effect);
             if (effect instanceof Written written) {
-                run.history.wrote(written.file);
+                context.history().wrote(written.file);
             } else if (effect instanceof Deeds.Synced synced) {
-                run.history.synced(synced.file(), disk.isSynced());
+                context.history().synced(synced.file(), disk.isSynced());
             }
             unsyncedAfter[k] = disk.unsyncedCount();
         }
@@ -85,10 +96,12 @@ record EffectProcessor(ClusterRun run, ExistingNode node, SimulatedDisk disk, Re
         MessageKind kind = description == null
                 ? Objects.requireNonNullElse(sent.estimatedKind, fallback)
                 : MessageKind.named(description.kind().label());
-        run.counts.describedMessages += description == null ? 0 : 1;
+        if (description != null) {
+            context.count(Count.DESCRIBED_MESSAGES);
+        }
         int to = NodeIds.number(sent.to);
         if (to != node.number) {
-            run.monitor.onSend(node, sent.to, description, handled);
+            monitor.onSend(node, sent.to, description, handled);
             run.send(
                     node.number,
                     to,
@@ -104,24 +117,21 @@ record EffectProcessor(ClusterRun run, ExistingNode node, SimulatedDisk disk, Re
         if (effect instanceof Written written && written.snapshotIndex > 0) {
             recordSnapshot(written.snapshotIndex, trigger);
         } else if (effect instanceof Deeds.Skipped skipped) {
-            run.history.skipped(skipped.index());
-            run.monitor.onSkip(node, skipped.index());
+            monitor.onSkip(node, skipped.index());
         } else if (effect instanceof Applied applied && !node.isWitness()) {
-            run.counts.applied++;
-            run.counts.hasAppliedValue |= !applied.value().isEmpty();
-            run.history.applied(applied.index(), applied.value(), applied.contents());
-            if (applied.contents() != null && !run.context.hasStates()) {
+            if (applied.contents() != null && !context.hasStates()) {
                 // The server may take snapshots unasked. If it skips a value without one, its contents show that.
-                run.monitor.machines.snapshots.enable();
+                monitor.machines().snapshots().enable();
             }
-            String mildProblem = run.monitor.onApply(node, applied.index(), ReportedMessage.UNKNOWN, applied.value());
-            run.monitor.onContents(node, applied.index(), applied.contents());
+            String mildProblem = monitor.onApply(
+                    node, applied.index(), ReportedMessage.UNKNOWN, applied.value(), applied.contents());
             // The monitor records data loss itself. A milder problem, such as a gap in the applied indexes, is a
             // finding only if no unreported snapshot can explain it.
-            boolean mayHideSnapshots = !run.context.hasStates() && run.monitor.machines.snapshots.areEnabled();
-            if (mildProblem != null && run.checker.isEnabled() && !mayHideSnapshots) {
+            boolean mayHideSnapshots =
+                    !context.hasStates() && monitor.machines().snapshots().areEnabled();
+            if (mildProblem != null && run.checker().isEnabled() && !mayHideSnapshots) {
                 RunAborted cause = new RunAborted(Failure.Kind.APPLIED, mildProblem);
-                run.findings.add(run.context.failed(cause).failure());
+                context.findings().add(context.failed(cause).failure());
             }
         }
     }
@@ -131,30 +141,30 @@ record EffectProcessor(ClusterRun run, ExistingNode node, SimulatedDisk disk, Re
      * that the server started with or received allows that: its own snapshots hold only entries that it has applied.
      */
     private void recordSnapshot(long lastIndex, Trigger trigger) {
-        SnapshotBounds snapshots = run.monitor.machines.snapshots;
+        SnapshotBounds snapshots = monitor.machines().snapshots();
         ReportedMessage input = trigger.description();
-        boolean isInitial = run.context.step() == 0;
+        boolean isInitial = context.step() == 0;
         boolean isReceived = input != null && input.hasEntries() && input.logIndex() == 0;
         long skipUpTo = isInitial || isReceived ? lastIndex : Math.min(lastIndex, snapshots.maxReceived(node.number));
         boolean handlesMessage = trigger.message != null || trigger.handlesDeferred;
         // Count a snapshot install, unless the server took a snapshot of committed entries without any message.
         if (skipUpTo > 0 && !isInitial && (handlesMessage || lastIndex > trigger.committedBefore)) {
-            run.counts.used(Extra.SNAPSHOTS);
+            context.used(Extra.SNAPSHOTS);
         }
         snapshots.enable();
         snapshots.onPersist(node.number, skipUpTo);
         if (skipUpTo > 0 && handlesMessage) {
-            run.monitor.machines.onSnapshotInstall(node.number, skipUpTo, trigger.committedBefore);
+            monitor.machines().onSnapshotInstall(node.number, skipUpTo, trigger.committedBefore);
         }
     }
 
     private void checkReadResult(Deed effect) {
         if (effect instanceof Deeds.Told read && read.event().answersRead()) {
-            run.counts.used(Extra.READS);
+            context.used(Extra.READS);
             // Without a read index, the server may delay its response until it has applied up to its commit index.
             Long index = read.index();
             long mayWaitFor = index == null ? node.commitIndex() : 0;
-            run.monitor.onReadResult(node, read.read(), index == null ? 0 : index, mayWaitFor);
+            monitor.onReadResult(node, read.read(), index == null ? 0 : index, mayWaitFor);
         }
     }
 }

@@ -2,6 +2,7 @@ package dev.checkedraft.existing;
 
 import dev.checkedraft.drive.Adapter;
 import dev.checkedraft.drive.ClusterRun;
+import dev.checkedraft.drive.Count;
 import dev.checkedraft.drive.DrivenProcess;
 import dev.checkedraft.drive.NonConformance;
 import dev.checkedraft.port.Extra;
@@ -9,6 +10,7 @@ import dev.checkedraft.port.Failure;
 import dev.checkedraft.port.Pipe;
 import dev.checkedraft.port.PortCapabilities;
 import dev.checkedraft.safety.rules.RuleMonitor;
+import dev.checkedraft.schedule.Decision;
 import dev.checkedraft.schedule.NodeIds;
 import dev.checkedraft.schedule.Setup;
 import dev.checkedraft.trace.Membership;
@@ -87,6 +89,23 @@ public final class ExistingAdapter implements Adapter {
     }
 
     @Override
+    public boolean isWorthTrying(Decision decision, ClusterRun run) {
+        return switch (ClusterRun.input(decision)) {
+            // After a synthetic AppendEntries, findings are capped at "deviates". So send one only if trace validation
+            // can detect deviations, and only before the first finding.
+            case Decision.Send _ ->
+                run.checker().isTracing() && run.context().findings().all().isEmpty();
+            case Decision.Timeout timeout -> !run.leads(timeout.node());
+            case null, default -> true;
+        };
+    }
+
+    @Override
+    public boolean supports(Decision decision) {
+        return !(decision instanceof Decision.CrashDuring);
+    }
+
+    @Override
     public boolean hasOrderedLinks() {
         return capabilities.orderedLinks();
     }
@@ -96,22 +115,26 @@ public final class ExistingAdapter implements Adapter {
         Setup setup = run.setup();
         for (String option : run.enabledOptions()) {
             if (!capabilities.with().contains(option)) {
-                throw run.context.failed(
-                        Failure.Kind.UNDECIDED,
-                        "the adapter does not support " + option + ": its start response does not list it in \"with\"");
+                throw run.context()
+                        .failed(
+                                Failure.Kind.UNDECIDED,
+                                "the adapter does not support " + option
+                                        + ": its start response does not list it in \"with\"");
             }
         }
-        if (run.checker.isStrict() && setup.voters() > 0 && !capabilities.onAppend()) {
-            throw run.context.failed(
-                    Failure.Kind.UNDECIDED,
-                    "this implementation applies membership changes only once they are committed, unlike"
-                            + " Raft.tla: omit --strict or --members");
+        if (run.checker().isStrict() && setup.voters() > 0 && !capabilities.onAppend()) {
+            throw run.context()
+                    .failed(
+                            Failure.Kind.UNDECIDED,
+                            "this implementation applies membership changes only once they are committed, unlike"
+                                    + " Raft.tla: omit --strict or --members");
         } else if (fresh) {
             processes.forEach(DrivenProcess::kill);
         }
-        run.counts.isExisting = true;
-        run.checker.setAdvisor((divergence, explanation) -> AdapterHints.advise(run.checker, divergence, explanation));
-        run.checker.continueAfterDivergences();
+        run.context().count(Count.ADAPTER_RUNS);
+        run.checker()
+                .setAdvisor((divergence, explanation) -> AdapterHints.advise(run.checker(), divergence, explanation));
+        run.checker().continueAfterDivergences();
         AtomicInteger readCount = new AtomicInteger();
         List<ExistingNode> nodes = new ArrayList<>();
         for (int number = 1; number <= setup.nodes(); number++) {
@@ -124,7 +147,7 @@ public final class ExistingAdapter implements Adapter {
             runWithoutStates(run);
         }
         TraceHeader header = header(nodes, setup, run.witnesses());
-        run.checker.start(header);
+        run.checker().start(header);
         int electionQuorum = nodes.get(0).quorums(setup.nodes()).election();
         run.startRules(RuleMonitor.smallestQuorums(electionQuorum, setup.nodes()));
         nodes.forEach(node -> run.runSideEffect(node, () -> node.beginTrace(header)));
@@ -137,20 +160,20 @@ public final class ExistingAdapter implements Adapter {
                 throw needsStates(run, "the option " + option);
             }
         }
-        if (run.checker.isStrict()) {
+        if (run.checker().isStrict()) {
             throw needsStates(run, "--strict");
         } else if (capabilities.with().contains(Extra.SNAPSHOTS.label())) {
-            run.monitor.machines.snapshots.enableUnreported();
+            run.monitor().machines().snapshots().enableUnreported();
         }
-        run.context.disableStates();
-        run.counts.lacksStates = true;
+        run.context().disableStates();
     }
 
     private static NonConformance needsStates(ClusterRun run, String feature) {
-        return run.context.failed(
-                Failure.Kind.UNDECIDED,
-                feature + " needs a state with currentTerm, role and commitIndex in each answer: add it, or"
-                        + " drop that option");
+        return run.context()
+                .failed(
+                        Failure.Kind.UNDECIDED,
+                        feature + " needs a state with currentTerm, role and commitIndex in each answer: add it, or"
+                                + " drop that option");
     }
 
     /** Builds the trace header from the servers' initial states. */

@@ -6,6 +6,7 @@ import dev.checkedraft.core.LogChange;
 import dev.checkedraft.core.Message.AppendEntries;
 import dev.checkedraft.core.Voters;
 import dev.checkedraft.drive.ClusterRun;
+import dev.checkedraft.drive.Count;
 import dev.checkedraft.drive.DrivenNode;
 import dev.checkedraft.drive.NetworkMessage;
 import dev.checkedraft.drive.RunAborted;
@@ -98,7 +99,7 @@ final class ExistingNode extends DrivenNode {
 
     /** Starts the server with an empty disk. */
     void bootstrap() {
-        run.context.setActiveNode(name);
+        context.setActiveNode(name);
         start();
         disk.setInitialLog(guarded(server()::firstLog));
         isWitness = guarded(server()::isWitness);
@@ -120,13 +121,10 @@ final class ExistingNode extends DrivenNode {
 
     /** Begins the trace, once all servers have started. */
     void beginTrace(TraceHeader header) {
-        run.context.setActiveNode(name);
+        context.setActiveNode(name);
         StateFields initial = queryState();
-        estimate =
-                run.context.hasStates() ? null : new StateEstimate(run.setup().nodes());
-        tracer = run.checker.isTracing()
-                ? new StepTracer(name, header, run.checker, received, disk.log(), initial)
-                : null;
+        estimate = context.hasStates() ? null : new StateEstimate(run.setup().nodes());
+        tracer = checker.isTracing() ? new StepTracer(name, header, checker, received, disk.log(), initial) : null;
         handleStartEffects();
     }
 
@@ -137,7 +135,7 @@ final class ExistingNode extends DrivenNode {
             throw new RunAborted(Failure.Kind.MALFORMED, "no longer reports all of currentTerm, role and commitIndex");
         }
         trace(stepTracer -> stepTracer.restarted(Deeds.firstState(recorder.recorded(), started)));
-        run.monitor.machines.restarted(number);
+        monitor.machines().restarted(number);
         handleStartEffects();
     }
 
@@ -178,7 +176,7 @@ final class ExistingNode extends DrivenNode {
         }
         List<Entry> before = List.copyOf(disk.log());
         disk.crash();
-        run.monitor.onCrash(this, before);
+        monitor.onCrash(this, before);
     }
 
     @Override
@@ -213,10 +211,10 @@ final class ExistingNode extends DrivenNode {
         } else if (input instanceof Heartbeat) {
             return leads() && tickUntilEffect(run.setup().heartbeatInterval(), crash);
         } else if (input instanceof Propose propose) {
-            run.monitor.onPropose(propose.value());
+            monitor.onPropose(propose.value());
             submit(target -> target.propose(propose.value()), InputKind.PROPOSAL, crash);
         } else if (input instanceof Append append) {
-            run.monitor.onPropose(append.value());
+            monitor.onPropose(append.value());
             for (int k = 0; k < append.count() && isUp(); k++) {
                 submit(target -> target.propose(append.value()), InputKind.PROPOSAL, null);
             }
@@ -228,14 +226,14 @@ final class ExistingNode extends DrivenNode {
             submit(target -> target.changeVoters(next), InputKind.OTHER, crash);
         } else if (input instanceof Transfer transfer) {
             if (submit(target -> target.transfer(NodeIds.name(transfer.to())), InputKind.OTHER, crash)) {
-                run.counts.used(Extra.TRANSFER);
+                context.used(Extra.TRANSFER);
             }
         } else if (input instanceof Read) {
             if (isWitness || !(leads() || run.setup().options().contains(PortCapabilities.FOLLOWER_READS))) {
                 return false;
             }
             String read = "r" + clusterReadCount.incrementAndGet();
-            run.monitor.onReadStart(this, read);
+            monitor.onReadStart(this, read);
             submit(target -> target.read(read), InputKind.OTHER, crash);
         } else if (input instanceof Compact || input instanceof Tick) {
             submit(input instanceof Compact ? RaftServer::compact : RaftServer::tick, InputKind.OTHER, crash);
@@ -285,7 +283,7 @@ final class ExistingNode extends DrivenNode {
     @Override
     protected void sendSlice(AppendEntries slice) {
         // The implementation's own leader may never send this message, so later findings count only as deviations.
-        run.findings.capGrades(Grade.DEVIATES);
+        context.findings().capGrades(Grade.DEVIATES);
         Sent sent = new Sent(new Slice(slice), slice.to(), MessageFields.of(slice), false);
         handleEffects(List.of(sent), queryState(), null);
     }
@@ -311,9 +309,9 @@ final class ExistingNode extends DrivenNode {
      */
     private boolean submit(Consumer<RaftServer> input, InputKind kind, @Nullable CrashWithin crash) {
         ReportedMessage description = arriving == null ? null : ((Sent) arriving.payload).description;
-        run.context.setActiveNode(name);
+        context.setActiveNode(name);
         run.record().markInput();
-        run.counts.inputs++;
+        context.count(Count.INPUTS);
         StateFields after = call(input);
         List<Deed> effects = recorder.take();
         ReportedState newState = ReportedState.of(after);
@@ -364,8 +362,8 @@ final class ExistingNode extends DrivenNode {
             throw e;
         } catch (Throwable e) {
             Thread.interrupted(); // clear the flag: an interrupt that comes with a throwable is part of the crash
-            run.context.setActiveNode(name);
-            throw run.context.failed(new RunAborted(Failure.Kind.DIED, "threw " + e, e));
+            context.setActiveNode(name);
+            throw context.failed(new RunAborted(Failure.Kind.DIED, "threw " + e, e));
         }
     }
 
@@ -378,27 +376,27 @@ final class ExistingNode extends DrivenNode {
         Sent message = arriving == null ? null : (Sent) arriving.payload;
         EffectProcessor.Trigger trigger = new EffectProcessor.Trigger(message, !deferred.isEmpty(), committedBefore);
         if (trigger.handlesDeferred()) {
-            run.history.handledDeferred();
+            context.history().handledDeferred();
         }
         int completedCount = crash == null ? effects.size() : Math.min(crash.deeds(), effects.size());
         run.record().add(() -> EffectText.describe(effects, deferred, completedCount));
         trace(stepTracer -> stepTracer.onEffects(effects, after, trigger.description(), crash));
         List<Deed> completed = crash == null ? effects : effects.subList(0, completedCount);
-        new EffectProcessor(run, this, disk, received).process(completed, trigger);
+        new EffectProcessor(run, context, monitor, this, disk, received).process(completed, trigger);
         if (run.hasOption(Extra.MEMBERS)
-                && !run.counts.optionUses.containsKey(Extra.MEMBERS)
-                && !voters().equals(run.initialVoters)) {
-            run.counts.used(Extra.MEMBERS);
+                && context.counts().uses(Extra.MEMBERS) == 0
+                && !voters().equals(run.initialVoters())) {
+            context.used(Extra.MEMBERS);
         }
         if (crash == null) {
-            run.monitor.onState(this, state);
+            monitor.onState(this, state);
             if (effects.contains(new Deeds.Ended())) {
                 crash();
             }
         } else {
             for (Deed effect : effects.subList(completed.size(), effects.size())) {
                 if (effect instanceof Applied applied) {
-                    run.monitor.machines.mayHaveApplied(number, applied.index());
+                    monitor.machines().mayHaveApplied(number, applied.index());
                 }
             }
             disk.syncOldest(crash.kept());
@@ -423,7 +421,7 @@ final class ExistingNode extends DrivenNode {
     /** Runs an action on the tracer, if there is one. If the action fails, tracing ends for this server. */
     private void trace(Consumer<StepTracer> action) {
         StepTracer current = tracer;
-        if (current != null && !run.checker.check(() -> action.accept(current))) {
+        if (current != null && !checker.check(() -> action.accept(current))) {
             tracer = null;
         }
     }
@@ -528,7 +526,7 @@ final class ExistingNode extends DrivenNode {
                 state.commitIndex(),
                 state.votedFor(),
                 disk.snapshotEnd(),
-                run.hasOption(Extra.MEMBERS) ? voters() : run.initialVoters);
+                run.hasOption(Extra.MEMBERS) ? voters() : run.initialVoters());
     }
 
     @Override
@@ -542,6 +540,6 @@ final class ExistingNode extends DrivenNode {
         if (reported != null) {
             return reported;
         }
-        return run.hasOption(Extra.MEMBERS) ? latestVoters(disk.log(), run.initialVoters) : run.initialVoters;
+        return run.hasOption(Extra.MEMBERS) ? latestVoters(disk.log(), run.initialVoters()) : run.initialVoters();
     }
 }

@@ -20,7 +20,7 @@ final class ClockSteps implements Scheduler {
         for (int tick = 0; tick < 3 * maxTimeout; tick++) {
             progress.tickAll();
         }
-        if (run.level == Level.ELECTION) {
+        if (run.level() == Level.ELECTION) {
             return;
         }
         List<NetworkMessage> messages = run.messages(); // a live view, which grows as the nodes send

@@ -217,8 +217,7 @@ public record RandomRun(GeneratorOptions options, int number, boolean isForScena
     public Scheduler steps(Setup setup, boolean isPort) {
         return run -> {
             // Without trace validation, a bug shows only as a safety violation, which scenarios reach much sooner.
-            if (hasShortScenarios(isPort)
-                    || (!run.context.hasStates() && setup.nodes() > 2 && draw(Aspect.SCENARIO, 5) != 1)) {
+            if (hasShortScenarios(isPort) || (!run.hasStates() && setup.nodes() > 2 && draw(Aspect.SCENARIO, 5) != 1)) {
                 new Scenario(run, seed(), /* sendsSlices= */ false).play();
                 if (draw(Aspect.KIND, 5) == 2) {
                     run.recover();

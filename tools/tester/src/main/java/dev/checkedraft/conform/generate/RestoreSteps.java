@@ -120,7 +120,7 @@ public final class RestoreSteps {
             }
         }
         for (int k = 0; k < values; k++) {
-            run.leaders().forEach(leader -> network.submit(new Propose(leader, "w" + run.context.step())));
+            run.leaders().forEach(leader -> network.submit(new Propose(leader, "w" + run.stepNumber())));
         }
         for (int tick = 0; tick <= run.setup().heartbeatInterval(); tick++) {
             network.exchange(false, group, () -> false);

@@ -261,7 +261,7 @@ public final class Scenario {
         if (!hasLeader()) {
             return;
         } else if (request == Request.VALUE) {
-            pendingValue = "w" + run.context.step(); // equal values would hide a loss
+            pendingValue = "w" + run.stepNumber(); // equal values would hide a loss
             network.submit(new Propose(phase.leader(), pendingValue));
         } else if (request == Request.COMMIT) {
             prepareChange();
@@ -533,14 +533,11 @@ public final class Scenario {
      * it is applied.
      */
     private boolean hasPendingValue() {
-        if (run.counts.applied > lastAppliedCount && !pendingValue.isEmpty()) {
-            lastAppliedCount = run.counts.applied;
-            boolean isApplied = run.history.upTo(run.context.step()).stream()
-                    .anyMatch(event -> event.applied.stream()
-                            .anyMatch(value -> value.value().equals(pendingValue)));
-            pendingValue = isApplied ? "" : pendingValue;
+        if (run.appliedCount() > lastAppliedCount && !pendingValue.isEmpty()) {
+            lastAppliedCount = run.appliedCount();
+            pendingValue = run.hasApplied(pendingValue) ? "" : pendingValue;
         }
-        return run.counts.applied > 0 && !pendingValue.isEmpty();
+        return run.appliedCount() > 0 && !pendingValue.isEmpty();
     }
 
     /** Whether another server leads in the leader's term. */

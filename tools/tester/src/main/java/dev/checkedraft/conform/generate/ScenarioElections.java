@@ -68,7 +68,7 @@ final class ScenarioElections {
         contacted = run.leads(candidate) ? contacted : campaign(phase, hasLeases, afterTimeout);
         boolean hasFailed = !run.leads(candidate) && phase.election() != Election.RESPONSES_HELD;
         // Leases may explain the failure. If the candidate wins once they have expired, assume them from now on.
-        if (hasFailed && !hasLeases && (run.context.hasStates() ? canWin(candidate) : rng.chance(0.3))) {
+        if (hasFailed && !hasLeases && (run.hasStates() ? canWin(candidate) : rng.chance(0.3))) {
             contacted = campaign(phase, /* expiresLeases= */ true, afterTimeout);
             hasLeases = run.leads(candidate);
         }
@@ -141,7 +141,7 @@ final class ScenarioElections {
                 network.submit(new Timeout(candidate));
             }
             afterTimeout.run();
-            if (attempt == 0 && run.level == Level.ALL && run.hasUnsyncedWrites(candidate) && rng.chance(0.6)) {
+            if (attempt == 0 && run.level() == Level.ALL && run.hasUnsyncedWrites(candidate) && rng.chance(0.6)) {
                 return campaignAcrossCrash(phase);
             } else if (phase.election() == Election.RESPONSES_HELD) {
                 network.deliverRequests(candidate, phase.followers());

@@ -80,7 +80,7 @@ final class ScenarioNetwork {
         int node = input.node();
         int sentBefore = run.messages().size();
         // Try both kinds of crash, since adapters support only CrashWithin, and ports only CrashDuring.
-        boolean applies = (crashes && run.level == Level.ALL)
+        boolean applies = (crashes && run.level() == Level.ALL)
                 ? run.step(new CrashWithin(input, effectsBeforeCrash, rng.chance(0.85) ? effectsBeforeCrash : 0))
                         || run.step(new CrashDuring(input, effectsBeforeCrash - 1))
                 : run.step(input);

@@ -63,11 +63,6 @@ public final class ContentsCheck {
         return text.equals(first.text) ? null : describe(index, own, first);
     }
 
-    /** Whether any node has reported its contents. */
-    public boolean hasReports() {
-        return !firstReports.isEmpty();
-    }
-
     /** The number of comparisons in which exactly one side had just restarted or loaded a snapshot. */
     public long comparedRestores() {
         return comparedRestores;

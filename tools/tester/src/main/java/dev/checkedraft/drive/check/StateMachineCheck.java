@@ -67,14 +67,22 @@ public final class StateMachineCheck {
 
     private final Checked checked = new Checked();
 
-    public final CommittedLog committedLog = new CommittedLog();
-    public final SnapshotBounds snapshots;
+    private final CommittedLog committedLog = new CommittedLog();
+    private final SnapshotBounds snapshots;
 
     public StateMachineCheck(int nodes, boolean hasSnapshots) {
         snapshots = new SnapshotBounds(hasSnapshots);
         highestEverApplied = new long[nodes + 1];
         lastApplied = new long[nodes + 1];
         highestValueIndex = new long[nodes + 1];
+    }
+
+    public CommittedLog committedLog() {
+        return committedLog;
+    }
+
+    public SnapshotBounds snapshots() {
+        return snapshots;
     }
 
     public Checked checked() {

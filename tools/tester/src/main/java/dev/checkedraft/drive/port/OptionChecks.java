@@ -112,10 +112,10 @@ final class OptionChecks {
                     before.leads() ? "is leader, but rejects a read" : "accepts a read, although it is not the leader");
         }
         reads.checkConfirmations(exchange, before.currentTerm(), voters(after));
-        exchange.answer().reads().forEach(read -> run.counts.used(Extra.READS));
+        exchange.answer().reads().forEach(read -> run.context().used(Extra.READS));
         if (exchange.received().snapshot() != null
                 && exchange.answer().persist().snapshot() != null) {
-            run.counts.used(Extra.SNAPSHOTS);
+            run.context().used(Extra.SNAPSHOTS);
         }
     }
 
@@ -144,7 +144,7 @@ final class OptionChecks {
         if (exchange.voters() == null) {
             return;
         } else if (!exchange.isRejected()) {
-            run.counts.used(Extra.MEMBERS);
+            run.context().used(Extra.MEMBERS);
         } else if (before.votersIndex() <= before.commitIndex()
                 && before.termAt(before.commitIndex()) == before.currentTerm()) {
             throw violation("rejects the configuration " + exchange.voters()
@@ -169,7 +169,7 @@ final class OptionChecks {
                 && (exchange.isTick() || isResponse)
                 && run.hasOption(Extra.PRE_VOTE)) {
             Set<String> supporters = monitor.supporters(after.currentTerm());
-            run.counts.used(Extra.PRE_VOTE);
+            run.context().used(Extra.PRE_VOTE);
             if (!voters(before).isQuorum(supporters)) {
                 throw violation("starts an election in term " + after.currentTerm() + " with PreVotes only from "
                         + String.join(", ", supporters) + ", which is not a quorum");
@@ -232,7 +232,7 @@ final class OptionChecks {
         int minTicks = setup.minElectionTimeout();
         int maxTicks = 2 * setup.maxElectionTimeout();
         if (!after.leads()) {
-            run.counts.used(Extra.CHECK_QUORUM);
+            run.context().used(Extra.CHECK_QUORUM);
             if (!monitor.mayStepDown(voters(before), minTicks)) {
                 throw violation("steps down too early: CheckQuorum requires " + minTicks
                         + " ticks without responses from a quorum");
@@ -288,7 +288,7 @@ final class OptionChecks {
             if (term < before.currentTerm() || before.leads()) {
                 throw violation("starts an election for a TimeoutNow of term " + term + ", which is stale");
             }
-            run.counts.used(Extra.TRANSFER);
+            run.context().used(Extra.TRANSFER);
         } else if (term == before.currentTerm()
                 && monitor.follows(exchange.from(), term)
                 && !before.leads()

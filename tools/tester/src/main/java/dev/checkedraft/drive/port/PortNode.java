@@ -10,6 +10,7 @@ import dev.checkedraft.core.MessageKind;
 import dev.checkedraft.core.Snapshot;
 import dev.checkedraft.core.Voters;
 import dev.checkedraft.drive.ClusterRun;
+import dev.checkedraft.drive.Count;
 import dev.checkedraft.drive.DrivenNode;
 import dev.checkedraft.drive.Level;
 import dev.checkedraft.drive.NetworkMessage;
@@ -86,8 +87,8 @@ final class PortNode extends DrivenNode {
 
     private Answer ask(String input, Map<String, ?> fields) {
         List<String> servers = NodeIds.names(run.setup().nodes());
-        run.context.setActiveNode(name);
-        run.counts.inputs++;
+        context.setActiveNode(name);
+        context.count(Count.INPUTS);
         return connection.ask(input, fields, names, servers).withoutOwnMatchIndex(name);
     }
 
@@ -117,14 +118,14 @@ final class PortNode extends DrivenNode {
         timing = new TimingCheck(run, number);
         options = new OptionChecks(run, number);
         traceRestart(answer);
-        run.monitor.machines.startsWith(number, state.snapshotIndex());
+        monitor.machines().startsWith(number, state.snapshotIndex());
     }
 
     private void traceRestart(Answer answer) {
         StateReport fullState = state.restart(answer);
-        run.monitor.machines.restarted(number);
-        run.monitor.onState(this, state.reported());
-        run.checker.check(
+        monitor.machines().restarted(number);
+        monitor.onState(this, state.reported());
+        checker.check(
                 () -> shared.trace().feed(new TraceEvent(Action.RESTART, name, null, null, null, fullState.fields())));
     }
 
@@ -145,7 +146,7 @@ final class PortNode extends DrivenNode {
     @Override
     protected Failure findRootCause(Failure failure) throws InterruptedException {
         RunAborted unsolicited = failure.kind().isOfAnAnswer() ? connection.findUnsolicitedLine(failure.kind()) : null;
-        return unsolicited == null ? failure : run.context.failed(unsolicited).failure();
+        return unsolicited == null ? failure : context.failed(unsolicited).failure();
     }
 
     // Inputs ----------------------------------------------------------------------------------------------------------
@@ -179,7 +180,7 @@ final class PortNode extends DrivenNode {
     /** Delivers the optional-feature messages due in this step, except to nodes that are down. */
     private void deliverOptionMessages() {
         PortMessage message;
-        while ((message = shared.optionMessages().next(run.context.step() - 1)) != null) {
+        while ((message = shared.optionMessages().next(context.step() - 1)) != null) {
             PortNode to = shared.nodes().get(NodeIds.number(message.to()) - 1);
             if (to.isUp) {
                 Exchange exchange = to.exchange(new Timeout(to.number), message, null);
@@ -218,7 +219,7 @@ final class PortNode extends DrivenNode {
     private Voters nextVoters(ChangeVoters change) {
         Voters current = voters();
         Voters target = Voters.of(change.names());
-        if (!current.overlap(target) && run.checker.isValidating()) {
+        if (!current.overlap(target) && checker.isValidating()) {
             expectRejection(
                     "a direct membership change from " + current + " to " + target
                             + " (their quorums need not overlap)",
@@ -232,7 +233,7 @@ final class PortNode extends DrivenNode {
     protected void sendSlice(AppendEntries slice) {
         run.record().add(() -> List.of("AppendEntries " + PortText.fields(slice.fields())));
         // A port must handle any slice, but its own leader may never send this one, so cap later findings at "unsafe".
-        run.findings.capGrades(Grade.UNSAFE);
+        context.findings().capGrades(Grade.UNSAFE);
         send(new PortMessage(slice.fields()), true, PortMessage.NONE);
     }
 
@@ -247,7 +248,7 @@ final class PortNode extends DrivenNode {
             Message misdirected = new RequestVote(1, NodeIds.name(nodes), NodeIds.name(2), 0, 0);
             expectRejection("a message addressed to another server", "message", misdirected.fields());
         }
-        if (run.level != Level.ELECTION) {
+        if (run.level() != Level.ELECTION) {
             expectRejection("a proposal while it was not the leader", "propose", Map.of("value", "probe"));
         }
     }
@@ -278,7 +279,7 @@ final class PortNode extends DrivenNode {
             answer = ask(input, fields);
         } catch (RunAborted e) {
             // The answer may be malformed because the input was invalid.
-            throw e.kind() == Failure.Kind.MALFORMED ? run.context.failed(e, "likely: it " + complaint) : e;
+            throw e.kind() == Failure.Kind.MALFORMED ? context.failed(e, "likely: it " + complaint) : e;
         }
         if (answer.error() == null) {
             throw RunAborted.misbehaved(complaint);
@@ -300,15 +301,15 @@ final class PortNode extends DrivenNode {
         } else {
             processAnswer(exchange, sendLimit);
         }
-        if (run.checker.isValidating()) {
-            run.checker.check(() -> checkState(exchange, before, committedBefore, sendLimit == NO_CRASH));
+        if (checker.isValidating()) {
+            checker.check(() -> checkState(exchange, before, committedBefore, sendLimit == NO_CRASH));
         }
         if (exchange.answer().action() == Action.RESTART) {
             options = new OptionChecks(run, number);
         }
         if (sendLimit == NO_CRASH) {
             for (PortMessage message : exchange.optionMessages()) {
-                shared.optionMessages().send(message, run.context.step() - 1, run.record().id);
+                shared.optionMessages().send(message, context.step() - 1, run.record().id);
             }
         }
     }
@@ -317,7 +318,7 @@ final class PortNode extends DrivenNode {
     private void checkState(Exchange exchange, @Nullable ServerView before, int committedBefore, boolean survives) {
         options.reads.checkResults(exchange, committedBefore, state.applied());
         ServerView after = specState();
-        if (after != null && run.level == Level.ALL) {
+        if (after != null && run.level() == Level.ALL) {
             state.checkPersisted(after);
         }
         if (before == null || after == null) {
@@ -333,16 +334,16 @@ final class PortNode extends DrivenNode {
     private void processAnswer(Exchange exchange, int sendLimit) {
         Answer answer = exchange.answer();
         if (exchange.input() instanceof Read) {
-            run.monitor.onReadStart(this, String.valueOf(exchange.step()));
+            monitor.onReadStart(this, String.valueOf(exchange.step()));
         } else if (exchange.input() instanceof Propose propose) {
-            run.monitor.onPropose(TestValues.expand(propose.value()));
+            monitor.onPropose(TestValues.expand(propose.value()));
         }
-        Action action = run.checker.checkAndGet(() -> checks.checkAction(exchange));
+        Action action = checker.checkAndGet(() -> checks.checkAction(exchange));
         state.persist(answer.persist());
         state.report(answer);
-        run.checker.check(() -> trace(exchange, action));
+        checker.check(() -> trace(exchange, action));
         if (exchange.received().snapshot() != null) {
-            run.monitor.machines.snapshots.onPersist(number, state.snapshotIndex());
+            monitor.machines().snapshots().onPersist(number, state.snapshotIndex());
         }
         // Apply before sending, since a sent snapshot may include entries that were applied in this step.
         LogChange apply = answer.apply();
@@ -353,9 +354,9 @@ final class PortNode extends DrivenNode {
         for (PortMessage message : exchange.messages()) {
             send(message, sentCount++ < sendLimit, exchange.received());
         }
-        answer.reads().forEach(read -> run.monitor.onReadResult(this, String.valueOf(read), state.applied(), 0));
+        answer.reads().forEach(read -> monitor.onReadResult(this, String.valueOf(read), state.applied(), 0));
         if (sendLimit == NO_CRASH) {
-            run.monitor.onState(this, state.reported());
+            monitor.onState(this, state.reported());
         }
     }
 
@@ -376,13 +377,11 @@ final class PortNode extends DrivenNode {
     }
 
     private void apply(LogChange apply) {
-        run.checker.check(() -> state.checkApplied(apply, run.level == Level.ALL));
+        checker.check(() -> state.checkApplied(apply, run.level() == Level.ALL));
         long index = apply.from();
         for (Entry entry : apply.entries()) {
-            run.counts.applied++;
-            run.history.applied(index, entry.value(), null);
             state.apply(index, entry);
-            run.monitor.onApply(this, index++, entry.term(), entry.value());
+            monitor.onApply(this, index++, entry.term(), entry.value(), null);
         }
     }
 
@@ -391,7 +390,7 @@ final class PortNode extends DrivenNode {
         StateReport reported = new StateReport(answer.state());
         LogChange log = answer.persist().snapshot() == null ? answer.persist().log() : state.wholeLog();
         // In runs with crashes, the port must report what it persists, so no report means an unchanged log.
-        if (log == null && run.level == Level.ALL) {
+        if (log == null && run.level() == Level.ALL) {
             log = new LogChange(state.lastIndex() + 1L, List.of());
         }
         return log == null ? reported : reported.withDefaultLog(log);
@@ -405,17 +404,17 @@ final class PortNode extends DrivenNode {
     private void send(PortMessage message, boolean isTransmitted, PortMessage handled) {
         MessageKind kind = message.kind();
         if (kind == MessageKind.APPEND_ENTRIES) {
-            if (run.level == Level.ELECTION) {
+            if (run.level() == Level.ELECTION) {
                 return;
             }
             state.onAppendEntriesSent(message.term());
-            run.checker.check(() -> traceAppendEntries(message));
+            checker.check(() -> traceAppendEntries(message));
         } else if (isTransmitted) {
             shared.sent().add(message);
         }
         String to = message.to();
         if (isTransmitted && !to.equals(name)) {
-            run.monitor.onSend(this, to, message.reported(), handled.reported());
+            monitor.onSend(this, to, message.reported(), handled.reported());
             run.send(number, NodeIds.number(to), kind, message, message.fields());
         }
     }
@@ -471,7 +470,7 @@ final class PortNode extends DrivenNode {
 
     /** The node's spec state; null if it is down, validation has ended, or the state is ambiguous. */
     private @Nullable ServerView specState() {
-        return isUp && run.checker.isValidating() ? shared.trace().view(name) : null;
+        return isUp && checker.isValidating() ? shared.trace().view(name) : null;
     }
 
     /**
@@ -479,7 +478,7 @@ final class PortNode extends DrivenNode {
      * ambiguous. Once validation has ended, {@code fallback} supplies the value.
      */
     private <T> T fromSpec(Function<ServerView, T> field, T ifUnknown, Supplier<T> fallback) {
-        if (!run.checker.isValidating()) {
+        if (!checker.isValidating()) {
             return fallback.get();
         }
         ServerView view = specState();
@@ -547,7 +546,7 @@ final class PortNode extends DrivenNode {
                 state.bestKnownCommitIndex(),
                 state.bestKnownVote(),
                 0,
-                run.hasOption(Extra.MEMBERS) ? latestVoters(log(), run.initialVoters) : run.initialVoters);
+                run.hasOption(Extra.MEMBERS) ? latestVoters(log(), run.initialVoters()) : run.initialVoters());
     }
 
     @Override

@@ -2,9 +2,9 @@ package dev.checkedraft.drive.port;
 
 import dev.checkedraft.core.MessageKind;
 import dev.checkedraft.drive.ClusterRun;
+import dev.checkedraft.drive.Count;
 import dev.checkedraft.drive.Level;
 import dev.checkedraft.drive.RunAborted;
-import dev.checkedraft.drive.RunCounts;
 import dev.checkedraft.port.Extra;
 import dev.checkedraft.port.Failure;
 import dev.checkedraft.port.PortMessage;
@@ -86,16 +86,18 @@ final class TimingCheck {
         boolean isWrong =
                 startsElection ? maxElapsed < setup.minElectionTimeout() : minElapsed >= setup.maxElectionTimeout();
         if (isWrong && isEnforced) {
-            throw run.context.failed(
-                    Failure.Kind.CLOCK,
-                    NodeIds.name(node)
-                            + (startsElection ? " starts an election " : " does not start an election ")
-                            + Plurals.of(startsElection ? maxElapsed : minElapsed, "ticks")
-                            + " after its election timer was reset; its timeout is " + setup.minElectionTimeout()
-                            + " to " + setup.maxElectionTimeout() + " ticks",
-                    List.of("its election timer was last reset by " + lastReset));
+            throw run.context()
+                    .failed(
+                            Failure.Kind.CLOCK,
+                            NodeIds.name(node)
+                                    + (startsElection ? " starts an election " : " does not start an election ")
+                                    + Plurals.of(startsElection ? maxElapsed : minElapsed, "ticks")
+                                    + " after its election timer was reset; its timeout is "
+                                    + setup.minElectionTimeout()
+                                    + " to " + setup.maxElectionTimeout() + " ticks",
+                            List.of("its election timer was last reset by " + lastReset));
         } else if (!isWrong && startsElection && minElapsed == maxElapsed) {
-            run.counts.timeouts.add(new RunCounts.ElapsedTimeout(node, maxElapsed));
+            run.context().timedOut(node, maxElapsed);
         }
     }
 
@@ -109,8 +111,10 @@ final class TimingCheck {
                 hasSent = true;
             }
         }
-        run.counts.heartbeats += isTick && hasSent ? 1 : 0;
-        boolean isEnforced = isTick && stillLeads && run.level != Level.ELECTION;
+        if (isTick && hasSent) {
+            run.context().count(Count.HEARTBEATS);
+        }
+        boolean isEnforced = isTick && stillLeads && run.level() != Level.ELECTION;
         for (int peer = 1; peer <= setup.nodes(); peer++) {
             if (isEnforced && peer != node && sinceAppendEntries[peer] >= setup.heartbeatInterval()) {
                 throw new RunAborted(

@@ -114,14 +114,14 @@ class StateMachineCheckTest {
     @Test
     void snapshotExcusesNoGapBeforeOneOfItsOwnValues() {
         StateMachineCheck three = withTwoValues();
-        three.snapshots.onOffer(2, 2);
+        three.snapshots().onOffer(2, 2);
         assertEquals("SkippedValue", three.onApply(2, 2, "y", 9).loss());
     }
 
     @Test
     void gapThatOnlyAnArrivedSnapshotExplainsIsNotCountedAsChecked() {
         StateMachineCheck three = withTwoValues();
-        three.snapshots.onOffer(2, 2);
+        three.snapshots().onOffer(2, 2);
         assertNull(three.onApply(2, 3, "z", 9));
         String lines = String.join("\n", three.checked().lines());
         assertTrue(lines.contains("1 of 3 applied values, because a server may have installed a snapshot"), lines);
@@ -130,12 +130,12 @@ class StateMachineCheckTest {
     @Test
     void onlyASenderThatMayHaveTheValueExcusesARead() {
         StateMachineCheck three = withTwoValues();
-        three.snapshots.enableUnreported();
+        three.snapshots().enableUnreported();
         three.onReadStart("r1", 2);
-        three.snapshots.onUndescribedMessage(2, three.maxSnapshotIndex(3));
+        three.snapshots().onUndescribedMessage(2, three.maxSnapshotIndex(3));
         assertEquals("y at index 2, which n1 had applied before the read arrived", three.checkRead("r1", 2, 0));
-        three.snapshots.onUndescribedMessage(3, three.maxSnapshotIndex(1));
-        three.snapshots.onUndescribedMessage(2, three.maxSnapshotIndex(3));
+        three.snapshots().onUndescribedMessage(3, three.maxSnapshotIndex(1));
+        three.snapshots().onUndescribedMessage(2, three.maxSnapshotIndex(3));
         assertNull(three.checkRead("r1", 2, 0));
         assertEquals(1, three.checked().checked(Subject.READS));
     }
