@@ -178,7 +178,9 @@ class ApiTest {
             above.add(0, type.getGenericSuperclass());
         }
         if (type.isSealed()) {
-            used.addAll(List.of(type.getPermittedSubclasses()));
+            Arrays.stream(type.getPermittedSubclasses())
+                    .filter(subclass -> Modifier.isPublic(subclass.getModifiers()))
+                    .forEach(used::add);
         }
         above.forEach(each -> collect(each, used));
         return kind + (above.isEmpty() ? "" : " of " + list(above.toArray(Type[]::new)));

@@ -276,6 +276,7 @@ record ConformOutput(
         json.put("steps", report.totals().steps());
         json.put("events", report.totals().allEvents());
         json.put("restores", report.totals().checked().getOrDefault("contents", 0L));
+        json.putAll(report.totals().counts());
         return PortJson.write(json);
     }
 

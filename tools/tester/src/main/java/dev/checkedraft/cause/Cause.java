@@ -1,5 +1,6 @@
 package dev.checkedraft.cause;
 
+import dev.checkedraft.drive.RunHistory;
 import dev.checkedraft.drive.RunHistory.NodeEvent;
 import dev.checkedraft.drive.RunResult;
 import dev.checkedraft.drive.check.ContentsCheck;
@@ -38,7 +39,10 @@ public record Cause(int node, int step, String text, String rule, int visibleAt)
      * @return null if the servers report too little, or no known mistake explains the finding
      */
     public static @Nullable Cause find(RunResult run, Failure finding, @Nullable Loss loss) {
-        if (isTooLong(run, finding)) {
+        RunHistory.FalseAnswer answer = run.history().falseAnswer(finding.name());
+        if (answer != null && answer.problem().text().equals(finding.text())) {
+            return AnswerAnalyzer.cause(answer);
+        } else if (isTooLong(run, finding)) {
             return null;
         }
         int step = finding.step();

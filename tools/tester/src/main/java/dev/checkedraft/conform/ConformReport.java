@@ -282,6 +282,7 @@ public record ConformReport(
      * @param events the number of validated trace events, by spec action
      * @param checked for each state field, the number of events in which it was compared with the spec. {@code
      *     contents} counts the comparisons of state machines right after a snapshot or restart
+     * @param counts what clients got, by the names that a JSON report uses, such as {@code committedProposals}
      */
     public record Totals(
             long runs,
@@ -292,10 +293,12 @@ public record ConformReport(
             long applied,
             Map<Action, Long> events,
             Map<String, Long> checked,
+            Map<String, Long> counts,
             double seconds) {
         public Totals {
             events = Collections.unmodifiableMap(new LinkedHashMap<>(events));
             checked = Collections.unmodifiableMap(new LinkedHashMap<>(checked));
+            counts = Collections.unmodifiableMap(new LinkedHashMap<>(counts));
         }
 
         /** The number of validated trace events, over all actions. */

@@ -191,6 +191,7 @@ record Reports(ConformOptions options, RunTotals totals, AdapterNotes notes) {
                 Stream.of(
                                 remarks,
                                 result.counts().checked().lines(),
+                                new ClientSummary(result.counts()).lines(/* isGenerated= */ false),
                                 summary.restores(),
                                 summary.uncheckedSteps(),
                                 summary.skippedChecks())

@@ -111,7 +111,11 @@ record RunSummary(
                     "undecided: the message rules cannot grade the accepted findings, since Raft.tla is edited; "
                             + scope());
         }
-        String missing = String.join(", no ", neverOccurred());
+        List<String> absent = new ArrayList<>(neverOccurred());
+        if (absent.isEmpty() && new ClientSummary(counts).hasCommittedNothing()) {
+            absent.add("commit of a proposed value, except in the checks of progress");
+        }
+        String missing = String.join(", no ", absent);
         return missing.isEmpty()
                 ? report(passVerdict(), passText(": " + scope()))
                 : report(
@@ -212,6 +216,7 @@ record RunSummary(
             return Stream.of(
                             List.of(faultsLine()),
                             counts.checked().lines(),
+                            clients(),
                             restores(),
                             skippedChecks(),
                             untestedFeatures())
@@ -244,6 +249,7 @@ record RunSummary(
                                 + Plurals.of(choice.getValue().count(), "times") + ")"));
         lines.add(faultsLine());
         lines.addAll(counts.checked().lines());
+        lines.addAll(clients());
         lines.addAll(restores());
         lines.addAll(skippedChecks());
         lines.addAll(uncheckedSteps());
@@ -305,6 +311,10 @@ record RunSummary(
                 ", ",
                 unusedFeatures().filter(extra -> !isObservable(extra)).map(Extra::label));
         return lines;
+    }
+
+    private List<String> clients() {
+        return options.level() == Level.ELECTION ? List.of() : new ClientSummary(counts).lines(/* isGenerated= */ true);
     }
 
     private String faultsLine() {

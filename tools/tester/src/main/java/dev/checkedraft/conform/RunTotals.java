@@ -57,6 +57,12 @@ final class RunTotals {
         if (counts.has(Count.REPORTED_CONTENTS)) {
             checked.put("contents", counts.get(Count.COMPARED_RESTORES));
         }
+        Map<String, Long> named = new LinkedHashMap<>();
+        for (Count count : Count.values()) {
+            if (!count.key().isEmpty()) {
+                named.put(count.key(), counts.get(count));
+            }
+        }
         return new ConformReport.Totals(
                 runs,
                 steps,
@@ -66,6 +72,7 @@ final class RunTotals {
                 counts.get(Count.APPLIED_ENTRIES),
                 events,
                 checked,
+                named,
                 seconds());
     }
 

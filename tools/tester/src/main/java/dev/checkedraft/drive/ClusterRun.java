@@ -73,8 +73,6 @@ public final class ClusterRun implements Cluster {
     /** The highest step ID so far. */
     private int lastStepId = 0;
 
-    private boolean isRecovering = false;
-
     /**
      * Creates a run.
      *
@@ -100,8 +98,7 @@ public final class ClusterRun implements Cluster {
         this.processes = new RunProcesses(
                 adapter.processes().stream().limit(setup.nodes()).toList(), nodes, context);
         this.findings = findings;
-        this.monitor =
-                new RunMonitor(setup.nodes(), options.contains(Extra.SNAPSHOTS.label()), context, checker.isEnabled());
+        this.monitor = new RunMonitor(setup, options.contains(Extra.SNAPSHOTS.label()), context, checker.isEnabled());
     }
 
     /**
@@ -142,6 +139,7 @@ public final class ClusterRun implements Cluster {
                     .forEach(findings::add);
         }
         monitor.countChecks(adapter.discardsAppendEntries(level));
+        monitor.clients().count(nodes);
         if (checker.isTracing() && !checker.isValidating()) {
             context.count(Count.PARTLY_VALIDATED_RUNS);
         }
@@ -243,7 +241,7 @@ public final class ClusterRun implements Cluster {
     /** Puts a message in flight. {@code described} is its form in the spec, and {@code payload} is delivered. */
     public void send(int from, int to, MessageKind kind, PortMessage described, Object payload) {
         NetworkMessage message = new NetworkMessage(record.id, from, to, kind, described, payload);
-        network.send(message);
+        network.send(message, monitor.clients().knowledgeOf(from));
         history.sent(message);
     }
 
@@ -257,6 +255,13 @@ public final class ClusterRun implements Cluster {
     /** Runs the liveness check. */
     public void recover() {
         step(new Recover(ticksToRecover()));
+    }
+
+    /** Runs the liveness check if a reply or a read result can be judged only once a later proposal is applied. */
+    public void settleAnswers() {
+        if (monitor.clients().needsLaterProposal()) {
+            recover();
+        }
     }
 
     /** Enough ticks to replicate the longest log under any flow control. */
@@ -314,9 +319,7 @@ public final class ClusterRun implements Cluster {
     /** Executes a step. Returns false if it is not applicable, such as the delivery of a message that was not sent. */
     public boolean execute(Item step) {
         lastStepId = Math.max(lastStepId, step.id());
-        if (!isRecovering) {
-            context.beginDecision(step.id());
-        }
+        context.beginDecision(step.id());
         if (!adapter.supports(step.decision())) {
             return false;
         }
@@ -453,9 +456,9 @@ public final class ClusterRun implements Cluster {
         int idsBefore = lastStepId;
         int sentBefore = network.sent.size();
         nodes.forEach(DrivenNode::endFaults);
-        isRecovering = true;
+        context.setInProgressCheck(true);
         String stall = check.get();
-        isRecovering = false;
+        context.setInProgressCheck(false);
         List<StepRecord> substeps = records.subList(stepsBefore, records.size());
         substeps.forEach(substep -> stepRecord.substeps.add(substep.item().decision()));
         substeps.clear();

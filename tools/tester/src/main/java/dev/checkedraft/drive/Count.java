@@ -30,5 +30,38 @@ public enum Count {
     /** Messages that the adapter has described in the spec's terms. */
     DESCRIBED_MESSAGES,
     /** Log writes that the adapter has described in the spec's terms. */
-    DESCRIBED_LOG_WRITES
+    DESCRIBED_LOG_WRITES,
+    /** Runs in which a proposed value was applied or committed verbatim, so that commits of proposals can be counted. */
+    VERBATIM_RUNS,
+    /** Proposals other than those of progress checks. */
+    PROPOSALS("proposals"),
+    /** Those of the {@link #PROPOSALS} that were seen to be committed. */
+    COMMITTED_PROPOSALS("committedProposals"),
+    /** Proposals that a server has acknowledged to its client as committed. */
+    ACKNOWLEDGED_WRITES("acknowledgedWrites"),
+    /** Proposals that a server has rejected for good. */
+    REJECTED_WRITES("rejectedWrites"),
+    /** Acknowledgements and rejections that were found to be right or wrong. */
+    CHECKED_REPLIES("checkedReplies"),
+    /** Answers to reads that went to a client. */
+    ANSWERED_READS("answeredReads"),
+    /** Answers to reads that came with contents. */
+    READ_RESULTS("readResults"),
+    /** Those of the {@link #READ_RESULTS} that were found to be right or wrong. */
+    CHECKED_READ_RESULTS("checkedReadResults");
+
+    private final String key;
+
+    Count() {
+        this("");
+    }
+
+    Count(String key) {
+        this.key = key;
+    }
+
+    /** The count's name in JSON reports and in a report's totals; empty if they omit the count. */
+    public String key() {
+        return key;
+    }
 }

@@ -178,6 +178,12 @@ public final class DrivenProcess implements AutoCloseable {
         return pipe instanceof PortProcess;
     }
 
+    /** False if the process plays back a transcript that does not continue with this input. */
+    public boolean mayAsk(String line) {
+        Pipe current = pipe;
+        return current == null || current.mayAsk(line);
+    }
+
     /** Whether there is no process, or it plays back a transcript and has reached the end. */
     boolean isExhausted() {
         Pipe current = pipe;

@@ -1,6 +1,7 @@
 package dev.checkedraft.drive;
 
 import dev.checkedraft.core.MessageKind;
+import dev.checkedraft.drive.client.Knowledge;
 import dev.checkedraft.port.PortMessage;
 import dev.checkedraft.port.PortText;
 import dev.checkedraft.schedule.Envelope;
@@ -23,6 +24,9 @@ public final class NetworkMessage extends Envelope<PortMessage> {
 
     /** An upper bound on the last index of any snapshot that this message might carry. */
     long maxSnapshotIndex = Long.MAX_VALUE;
+
+    /** The proposals that this message might carry. */
+    Knowledge knowledge = Knowledge.NONE;
 
     /** The ID of the step that sent this message. */
     int sentBy;

@@ -32,7 +32,6 @@ import org.checkerframework.checker.nullness.qual.Nullable;
  * check is shorter than that period.
  */
 final class RecoveryCheck {
-    private static final String VALUE = "recovered";
 
     /** The number of times that a message type must be sent on one link to be listed in a stall report. */
     private static final int MIN_REPEATS = 5;
@@ -60,6 +59,12 @@ final class RecoveryCheck {
 
     private int sentBeforeFastPeriod = 0;
     private int proposals = 0;
+
+    /** How often the value was proposed to all nodes at once. */
+    private int proposalsToAll = 0;
+
+    /** The value that the cluster must commit. */
+    private String value = "recovered";
 
     /** The only nodes that have to commit the proposal; null for all, in a {@link Decision.Recover}. */
     private @Nullable List<Integer> quorum = null;
@@ -90,9 +95,28 @@ final class RecoveryCheck {
         sentAtStart = run.messages().size();
         String missing = isPort ? progress.settle(ticks, "after the last fault") : null;
         missing = missing == null ? commit(progress) : missing;
+        if (missing == null && run.monitor().clients().needsLaterProposal()) {
+            // Only a value that is proposed after a reply for the first time shows what was committed before the reply.
+            value = run.monitor().clients().newValue();
+            missing = commit(progress);
+        }
         missing = missing == null && isPort ? progress.settle(ticks, "after a proposal") : missing;
-        missing = missing == null ? progress.endlessMessages() : missing;
+        missing = missing == null ? endlessMessages(progress) : missing;
         return missing == null && isPort && run.hasOption(Extra.READS) ? answerRead(progress) : missing;
+    }
+
+    /**
+     * Checks that the messages end. Servers that forward writes may accept the check's proposals faster than they replicate them,
+     * so the check is repeated while they apply that backlog.
+     */
+    private @Nullable String endlessMessages(ProgressCheck progress) {
+        long applied = run.appliedCount();
+        String endless = progress.endlessMessages();
+        for (int k = 0; k < proposalsToAll && endless != null && run.appliedCount() > applied; k++) {
+            applied = run.appliedCount();
+            endless = progress.endlessMessages();
+        }
+        return endless;
     }
 
     /** Requires only that these nodes commit a proposal, and ends no faults. */
@@ -180,7 +204,7 @@ final class RecoveryCheck {
                 proposedTerm = run.currentTerm(leader);
                 proposedAfter = run.lastIndex(leader);
                 nextProposalTick = tick + retryTicks;
-                executor.accept(new Propose(leader, VALUE));
+                executor.accept(new Propose(leader, value));
             }
             missing = run.latestLeader() == 0 ? "there is no leader" : missingCommit(run.node(run.latestLeader()));
             if (missing == null) {
@@ -240,7 +264,7 @@ final class RecoveryCheck {
                 driftClocks(tick);
             }
             tickAndDeliver(progress, tick);
-            if (appliedAt == 0 && machines.lastValueIndex() > lastValueAtStart && machines.isLastValue(VALUE)) {
+            if (appliedAt == 0 && machines.lastValueIndex() > lastValueAtStart && machines.isLastValue(value)) {
                 appliedAt = machines.lastValueIndex();
             }
             String lagging = appliedAt == 0 ? "no server applies a new value" : missingValue(appliedAt);
@@ -255,8 +279,9 @@ final class RecoveryCheck {
 
     private void proposeEverywhereIfDue(int tick) {
         boolean isDue = tick % run.setup().minElectionTimeout() == 0;
+        proposalsToAll += isDue ? 1 : 0;
         for (int node = 1; isDue && node <= run.setup().nodes(); node++) {
-            executor.accept(new Propose(node, VALUE));
+            executor.accept(new Propose(node, value));
         }
     }
 
@@ -279,7 +304,7 @@ final class RecoveryCheck {
         if (proposals == 0 || term < proposedTerm || term <= 0 || after > leader.lastIndex()) {
             return 0;
         }
-        int offset = leader.entries(after, leader.lastIndex() - after).lastIndexOf(new Entry(term, VALUE));
+        int offset = leader.entries(after, leader.lastIndex() - after).lastIndexOf(new Entry(term, value));
         return offset < 0 ? 0 : after + offset + 1;
     }
 
@@ -289,7 +314,7 @@ final class RecoveryCheck {
             boolean hasSent = run.messages().subList(sentAtStart, run.messages().size()).stream()
                     .map(message -> message.description)
                     .anyMatch(description -> description != null
-                            && description.entries().contains(new Entry(leader.currentTerm(), VALUE)));
+                            && description.entries().contains(new Entry(leader.currentTerm(), value)));
             return leader.name + " is leader, but has "
                     + (hasSent ? "sent but not persisted its " : "accepted none of ") + proposals + " proposals";
         }

@@ -14,6 +14,7 @@ public final class RunContext {
     private int lastDecision = 0;
     private String activeNode = "";
     private boolean hasStates = true;
+    private boolean isInProgressCheck = false;
 
     public RunContext(RunFindings findings) {
         this.findings = findings;
@@ -46,7 +47,16 @@ public final class RunContext {
     }
 
     void beginDecision(int stepId) {
-        lastDecision = stepId;
+        lastDecision = isInProgressCheck ? lastDecision : stepId;
+    }
+
+    void setInProgressCheck(boolean isInCheck) {
+        isInProgressCheck = isInCheck;
+    }
+
+    /** Whether a progress check makes the decisions, instead of a generator or a schedule. */
+    boolean isInProgressCheck() {
+        return isInProgressCheck;
     }
 
     /** The step ID of the last decision that was started, excluding the substeps of a progress check. */

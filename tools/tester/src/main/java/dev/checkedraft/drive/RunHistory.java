@@ -3,6 +3,7 @@ package dev.checkedraft.drive;
 import dev.checkedraft.core.Entry;
 import dev.checkedraft.core.LogChange;
 import dev.checkedraft.core.Voters;
+import dev.checkedraft.drive.client.ClientProblem;
 import dev.checkedraft.port.ShortText;
 import dev.checkedraft.schedule.Decision;
 import dev.checkedraft.schedule.NodeIds;
@@ -131,9 +132,23 @@ public final class RunHistory {
         }
     }
 
+    /** A client's request, and the answer that a finding has shown to be false. */
+    public record FalseAnswer(NodeEvent request, NodeEvent answer, ClientProblem problem) {}
+
     private final List<NodeEvent> events = new ArrayList<>();
     /** Each node's log after its last event. */
     private final Map<Integer, List<Entry>> logs = new HashMap<>();
+
+    /** The event in which each proposal and read arrived, by its ID. */
+    private final Map<String, NodeEvent> requests = new HashMap<>();
+
+    /** The event of the first answer of each kind to a request. */
+    private final Map<Answer, NodeEvent> answers = new HashMap<>();
+
+    private record Answer(String request, ClientProblem.Claim claim) {}
+
+    /** The answer behind each finding about what clients got, by the finding's name. */
+    private final Map<String, FalseAnswer> falseAnswers = new HashMap<>();
 
     private final Set<String> writtenFiles = new TreeSet<>();
     private final Set<String> syncedFiles = new TreeSet<>();
@@ -159,6 +174,27 @@ public final class RunHistory {
 
     public void skipped(long index) {
         current.applied.add(new Applied(index, "", true, null));
+    }
+
+    void requested(String id) {
+        requests.put(id, current);
+    }
+
+    void answered(String request, ClientProblem.Claim claim) {
+        answers.putIfAbsent(new Answer(request, claim), current);
+    }
+
+    void answeredFalsely(ClientProblem problem) {
+        NodeEvent request = requests.get(problem.request());
+        NodeEvent answer = answers.get(new Answer(problem.request(), problem.claim()));
+        if (request != null && answer != null) {
+            falseAnswers.putIfAbsent(problem.name(), new FalseAnswer(request, answer, problem));
+        }
+    }
+
+    /** The answer behind the finding with this name; null if the finding is about something else. */
+    public @Nullable FalseAnswer falseAnswer(String finding) {
+        return falseAnswers.get(finding);
     }
 
     void readArrives(String read) {

@@ -9,10 +9,13 @@ import dev.checkedraft.port.Failure;
 import dev.checkedraft.port.Failure.Blame;
 import dev.checkedraft.replay.safety.EditedChecks;
 import dev.checkedraft.safety.rules.Checked;
+import dev.checkedraft.safety.rules.CommitMonitor.Permission;
 import dev.checkedraft.safety.rules.Grade;
+import dev.checkedraft.safety.rules.Position;
 import dev.checkedraft.safety.rules.Rule;
 import dev.checkedraft.safety.rules.RuleViolation;
 import dev.checkedraft.safety.rules.UncheckedReasons;
+import dev.checkedraft.schedule.Setup;
 import dev.checkedraft.trace.Quorums;
 import dev.checkedraft.trace.ReportedMessage;
 import dev.checkedraft.trace.ReportedState;
@@ -37,6 +40,10 @@ public final class RunMonitor {
     private final StateMachineCheck machines;
 
     private final ContentsCheck contents = new ContentsCheck();
+    private final ClientMonitor clients;
+
+    /** Whether a state machine has lost a value, or two differ. Later differences are only consequences. */
+    private boolean hasLoss = false;
 
     @SuppressWarnings("nullness:methodref.receiver.bound") // its constructor reports nothing
     private final ReportedStateCheck reportedStates = new ReportedStateCheck(this::onViolation);
@@ -48,10 +55,12 @@ public final class RunMonitor {
 
     private @Nullable Failure unconfirmed = null;
 
-    RunMonitor(int nodes, boolean hasSnapshots, RunContext context, boolean reportsDeviations) {
+    @SuppressWarnings("nullness:methodref.receiver.bound") // the constructor of ClientMonitor calls nothing
+    RunMonitor(Setup setup, boolean hasSnapshots, RunContext context, boolean reportsDeviations) {
         this.context = context;
         this.reportsDeviations = reportsDeviations;
-        this.machines = new StateMachineCheck(nodes, hasSnapshots);
+        this.machines = new StateMachineCheck(setup.nodes(), hasSnapshots);
+        this.clients = new ClientMonitor(setup, context, this::mayApply, this::onAcknowledgedWrite);
     }
 
     /** Starts the checks from the nodes' initial logs. {@code quorums} is null if membership can change. */
@@ -69,6 +78,23 @@ public final class RunMonitor {
         machines.committedLog().start(nodes);
         nodes.forEach(
                 node -> machines.snapshots().onPersist(node.number, node.log().size()));
+    }
+
+    private Permission mayApply(Position position) {
+        RunRules current = rules;
+        return current == null || (context.hasStates() && EditedChecks.skipsRules())
+                ? Permission.UNKNOWN
+                : current.mayApply(position);
+    }
+
+    private void onAcknowledgedWrite(String node, Position position) {
+        if (rules != null) {
+            rules.onReply(node, position);
+        }
+    }
+
+    public ClientMonitor clients() {
+        return clients;
     }
 
     public StateMachineCheck machines() {
@@ -135,6 +161,7 @@ public final class RunMonitor {
     // Messages and disks ----------------------------------------------------------------------------------------------
 
     void onReceive(DrivenNode node, NetworkMessage delivered) {
+        clients.onReceive(node, delivered);
         ReportedMessage message = delivered.description;
         if (message == null) {
             machines.snapshots().onUndescribedMessage(node.number, delivered.maxSnapshotIndex);
@@ -172,6 +199,7 @@ public final class RunMonitor {
 
     /** Called when a node has handled an input. With states, the run's trace shows what the node has kept. */
     void afterInput(DrivenNode node) {
+        clients.afterInput();
         if (!context.hasStates() && reportsDeviations && node.isUp() && rules != null) {
             rules.checkKept(node);
         }
@@ -203,8 +231,10 @@ public final class RunMonitor {
 
     // Client-visible behavior -----------------------------------------------------------------------------------------
 
-    public void onPropose(String value) {
+    /** A client sends a value to a node. Returns the ID of the proposal. */
+    public String onPropose(DrivenNode node, String value) {
         machines.committedLog().proposed(value);
+        return clients.onPropose(node, value);
     }
 
     /**
@@ -223,7 +253,20 @@ public final class RunMonitor {
         context.history().applied(index, value, contentsAfter);
         String mildProblem = checkValue(node, index, term, value);
         checkContents(node, index, contentsAfter);
+        clients.onApply(node, index, value, contentsAfter);
         return mildProblem;
+    }
+
+    /** Called for an applied entry that a crash kept a node from reporting. A durable state machine may have stored it. */
+    public void onInterruptedApply(DrivenNode node, long index, String value, @Nullable String contentsAfter) {
+        machines.mayHaveApplied(node.number, index);
+        clients.onInterruptedApply(node, index, value, contentsAfter);
+    }
+
+    private void addLoss(String name, String text) {
+        hasLoss = true;
+        clients.onStateMachineLoss();
+        addFinding(Failure.Kind.APPLIED, Grade.LOSES_DATA, name, text);
     }
 
     private @Nullable String checkValue(DrivenNode node, long index, long term, String value) {
@@ -238,7 +281,7 @@ public final class RunMonitor {
         if (loss == null) {
             return problem.text();
         }
-        addFinding(Failure.Kind.APPLIED, Grade.LOSES_DATA, loss, node.name + " " + problem.text());
+        addLoss(loss, node.name + " " + problem.text());
         return null;
     }
 
@@ -248,8 +291,8 @@ public final class RunMonitor {
             context.count(Count.REPORTED_CONTENTS);
         }
         String problem = contents.onApply(node.number, index, text);
-        if (problem != null && context.findings().all().stream().noneMatch(Failure::losesValue)) {
-            addFinding(Failure.Kind.APPLIED, Grade.LOSES_DATA, ContentsCheck.DIFFERENT_CONTENTS, problem);
+        if (problem != null && !hasLoss) {
+            addLoss(ContentsCheck.DIFFERENT_CONTENTS, problem);
         }
     }
 
@@ -258,16 +301,21 @@ public final class RunMonitor {
         context.history().skipped(index);
         StateMachineCheck.Problem problem = machines.onApply(node.number, index, null, index);
         if (problem != null) {
-            addFinding(
-                    Failure.Kind.APPLIED,
-                    Grade.LOSES_DATA,
-                    StateMachineCheck.SKIPPED_VALUE,
-                    node.name + " " + problem.text());
+            addLoss(StateMachineCheck.SKIPPED_VALUE, node.name + " " + problem.text());
+        }
+    }
+
+    /** Checks that an entry which log cleaning has removed was applied before, and that no other was skipped. */
+    public void onCleaned(DrivenNode node, long index) {
+        StateMachineCheck.Problem problem = machines.onCleaned(node.number, index);
+        if (problem != null) {
+            addLoss(StateMachineCheck.SKIPPED_VALUE, node.name + " " + problem.text());
         }
     }
 
     public void onReadStart(DrivenNode node, String read) {
         machines.onReadStart(read, node.number);
+        clients.onReadStart(read, machines.lastValueIndex());
         context.history().readArrives(read);
     }
 
@@ -276,10 +324,18 @@ public final class RunMonitor {
      *
      * @param readIndex the read reflects the entries up to this index, even if the node has not applied them yet
      * @param mayWaitFor the index that the node may still apply before it sends the response; 0 if it responds at once
+     * @param returned the state machine's contents that the client gets; null if they are not reported
      */
-    public void onReadResult(DrivenNode node, String read, long readIndex, long mayWaitFor) {
+    public void onReadResult(DrivenNode node, String read, long readIndex, long mayWaitFor, @Nullable String returned) {
         String missed = machines.checkRead(read, node.number, readIndex);
-        if (missed != null && !machines.covers(read, mayWaitFor)) {
+        boolean isStale = missed != null && !machines.covers(read, mayWaitFor);
+        if (returned != null || machines.wasSubmittedTo(read, node.number)) {
+            context.count(Count.ANSWERED_READS);
+        }
+        if (returned != null && !isStale) {
+            clients.onReadResult(node, read, returned);
+        }
+        if (isStale) {
             context.history().answeredStale(read);
             String text = node.name + " answered a read without " + missed;
             context.findings()

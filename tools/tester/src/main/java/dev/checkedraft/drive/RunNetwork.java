@@ -1,6 +1,7 @@
 package dev.checkedraft.drive;
 
 import dev.checkedraft.core.MessageKind;
+import dev.checkedraft.drive.client.Knowledge;
 import dev.checkedraft.schedule.LinkedSchedule.Item;
 import dev.checkedraft.schedule.MessageRef;
 import dev.checkedraft.schedule.Network;
@@ -26,11 +27,14 @@ final class RunNetwork {
         links = new Network<>(nodes, Network.ALL);
     }
 
-    void send(NetworkMessage message) {
+    /** Sends a message whose sender can know of these proposals. */
+    void send(NetworkMessage message, Knowledge knowledge) {
         links.send(message);
         sent.add(message);
         attributeToStep(message, message.sentBy);
-        firstByContent.putIfAbsent(message.content(), message);
+        message.knowledge = knowledge;
+        // The first message with this content may be delivered in place of this one.
+        firstByContent.computeIfAbsent(message.content(), _ -> message).knowledge = knowledge;
     }
 
     /** Attributes the messages from this position in {@link #sent} onward to one step. */

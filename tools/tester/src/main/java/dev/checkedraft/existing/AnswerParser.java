@@ -76,7 +76,6 @@ final class AnswerParser {
             return;
         }
         lastIdleLine = "";
-        StateFields before = state;
         boolean hasEffects = false;
         try (JsonParser json = PortJson.parser(line)) {
             if (json.nextToken() != JsonToken.START_OBJECT) {
@@ -110,7 +109,6 @@ final class AnswerParser {
             if (json.nextToken() != null) {
                 throw new ProtocolException("unexpected text after the JSON value");
             }
-            RpcResponses.correctTerms(effects.recorded(), before, state);
             lastIdleLine = hasEffects ? "" : line;
         } catch (JacksonException e) {
             throw PortJson.notJson(e);
@@ -216,15 +214,18 @@ final class AnswerParser {
             String contents = apply.has("contents") ? apply.stringOrNull("contents") : null;
             effects.applied(apply.number("index", 1), apply.string("value"), contents);
         } else if (effect.has("skip")) {
-            effects.add(new Deeds.Skipped(effect.only(List.of("skip")).number("skip", 1)));
-        } else if (effect.has("read")) {
-            JsonFields read = effect.only(List.of("read")).object("read").only(List.of("event", "value", "index"));
-            TraceAction event = READS.get(READ_LABELS.indexOf(read.oneOf("event", READ_LABELS)));
-            if (read.has("index") && !event.answersRead()) {
-                throw new ProtocolException(path + ".read has an index, so its event must be AnswerRead or LeaseRead");
+            effects.skipped(effect.only(List.of("skip")).number("skip", 1));
+        } else if (effect.has("cleaned")) {
+            effects.cleaned(effect.only(List.of("cleaned")).number("cleaned", 1));
+        } else if (effect.has("reply")) {
+            JsonFields reply = effect.only(List.of("reply")).object("reply").only(List.of("id", "outcome"));
+            if (reply.oneOf("outcome", List.of("committed", "rejected")).equals("committed")) {
+                effects.committed(reply.string("id"));
+            } else {
+                effects.rejected(reply.string("id"));
             }
-            effects.add(
-                    new Deeds.Told(event, read.string("value"), read.has("index") ? read.number("index", 0) : null));
+        } else if (effect.has("read")) {
+            effects.add(parseRead(effect.only(List.of("read")).object("read"), path));
         } else if (effect.has("state")) {
             JsonFields step = effect.only(List.of("state")).object("state");
             effects.stepped(
@@ -235,8 +236,21 @@ final class AnswerParser {
             }
         } else {
             throw new ProtocolException(
-                    path + " must have one of the fields write, sync, send, apply, skip, read, state, handles, stop");
+                    path
+                            + " must have one of the fields write, sync, send, apply, skip, cleaned, reply, read, state, handles, stop");
         }
+    }
+
+    private static Deeds.Told parseRead(JsonFields read, String path) throws ProtocolException {
+        read.only(List.of("event", "value", "index", "contents"));
+        TraceAction event = READS.get(READ_LABELS.indexOf(read.oneOf("event", READ_LABELS)));
+        String contents = read.has("contents") ? read.stringOrNull("contents") : null;
+        if ((read.has("index") || contents != null) && !event.answersRead()) {
+            throw new ProtocolException(path + ".read has " + (contents == null ? "an index" : "contents")
+                    + ", so its event must be AnswerRead or LeaseRead");
+        }
+        return new Deeds.Told(
+                event, read.string("value"), read.has("index") ? read.number("index", 0) : null, contents);
     }
 
     /** Parses a write's optional fields. Its {@code "is"} field describes the Raft state that the record changes. */

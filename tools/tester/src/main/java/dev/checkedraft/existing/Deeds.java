@@ -11,10 +11,11 @@ import dev.checkedraft.trace.StateFields;
 import dev.checkedraft.trace.TraceAction;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Objects;
 import org.checkerframework.checker.nullness.qual.Nullable;
 
 /**
- * Records the effects ("deeds") of a {@link RaftServer} in order: writes, fsyncs, sends and applied entries. A
+ * Records the effects ("deeds") of a {@link RaftServer} in order: writes, fsyncs, sends, applied entries and replies. A
  * simulated crash may follow any of them.
  *
  * <p>Messages and disk records are the implementation's native objects, and are passed back to it unchanged. The
@@ -42,13 +43,31 @@ public final class Deeds {
     /** The state machine skipped an index that no snapshot covers. */
     record Skipped(long index) implements Deed {}
 
-    /** An event of a client's read, with the read's ID and, if reported, its read index. */
-    record Told(TraceAction event, String read, @Nullable Long index) implements Deed {}
+    /** The state machine passed over an entry that log cleaning has removed. */
+    record Cleaned(long index) implements Deed {}
+
+    /** An event of a client's read, with the read's ID and, if reported, its read index and the contents that it returns. */
+    record Told(
+            TraceAction event,
+            String read,
+            @Nullable Long index,
+            @Nullable String contents) implements Deed {}
+
+    /** A message that the server sent to itself. It stays off the network, and is no part of a spec step. */
+    record SentToSelf(Sent sent) implements Deed {}
+
+    /**
+     * A reply to a write. It is no {@link Deed}, so an adapter can add replies without moving the crashes of saved schedules.
+     *
+     * @param position the number of effects of the same input that precede the reply
+     */
+    record Reply(String proposal, boolean isCommitted, int position) {}
 
     /** The server has shut itself down. */
     record Ended() implements Deed {}
 
-    static final class Sent implements Deed {
+    /** A message that the server sent. Its methods add optional details. */
+    public static final class Sent implements Deed {
         final Object message;
         final String to;
 
@@ -77,6 +96,24 @@ public final class Deeds {
             this.to = to;
             this.description = description == null ? null : ReportedMessage.of(description.map());
             this.notifiesSender = notifiesSender;
+        }
+
+        /** Sets the text that reports print instead of the message, or next to its description. */
+        public Sent text(String shown) {
+            text = Objects.requireNonNull(shown);
+            return this;
+        }
+
+        /**
+         * Gives the term of the request that this RPC response answers, if the response's own term may be stale. A granted vote
+         * or a successful append then counts with the request's term, and a rejection with the sender's current term.
+         */
+        public Sent requestTerm(long term) {
+            if (description == null || !description.isResponse()) {
+                throw new IllegalArgumentException("requestTerm needs a message that is described as a response");
+            }
+            requestTerm = term;
+            return this;
         }
 
         /** Equal messages are interchangeable. A message with a delivery notification equals only itself. */
@@ -132,6 +169,12 @@ public final class Deeds {
             this.record = record;
         }
 
+        /** Sets the text that reports print instead of the record, or next to its description. */
+        public Written text(String shown) {
+            text = Objects.requireNonNull(shown);
+            return this;
+        }
+
         /** Names the record's file, which the server syncs separately with {@link Deeds#synced(String)}. */
         public Written file(String name) {
             file = name;
@@ -184,6 +227,10 @@ public final class Deeds {
     }
 
     private List<Deed> effects = new ArrayList<>();
+    private List<Reply> replies = new ArrayList<>();
+
+    /** The ID of the proposal that the server is handling; null during any other input. */
+    private @Nullable String proposal = null;
 
     /** The server wrote a record. A crash may lose it until {@link #synced()} is called. */
     public Written wrote(Object record) {
@@ -207,21 +254,31 @@ public final class Deeds {
      *
      * @param description the message in terms of the trace format
      */
-    public void sent(Object message, MessageFields description) {
-        effects.add(new Sent(message, String.valueOf(description.map().get("to")), description, false));
+    public Sent sent(Object message, MessageFields description) {
+        return send(new Sent(message, String.valueOf(description.map().get("to")), description, false));
     }
 
     /** The server sent a message that is not part of the spec, such as a PreVote. */
-    public void sent(Object message, String to) {
-        effects.add(new Sent(message, to, null, false));
+    public Sent sent(Object message, String to) {
+        return send(new Sent(message, to, null, false));
     }
 
     /**
      * The server sent a message, such as a snapshot, and is to be notified by {@link RaftServer#arrived} or {@link
      * RaftServer#lost}.
      */
-    public void sentAndAsks(Object message, MessageFields description) {
-        effects.add(new Sent(message, String.valueOf(description.map().get("to")), description, true));
+    public Sent sentAndAsks(Object message, MessageFields description) {
+        return send(new Sent(message, String.valueOf(description.map().get("to")), description, true));
+    }
+
+    /** Like {@link #sentAndAsks(Object, MessageFields)}, for a message that is not part of the spec. */
+    public Sent sentAndAsks(Object message, String to) {
+        return send(new Sent(message, to, null, true));
+    }
+
+    private Sent send(Sent sent) {
+        effects.add(sent);
+        return sent;
     }
 
     /** The state machine applied the value of an entry. */
@@ -240,6 +297,51 @@ public final class Deeds {
         effects.add(new Applied(index, value, contents));
     }
 
+    /** The state machine moved past an index without applying its entry, or a snapshot that contains it. That is a bug. */
+    public void skipped(long index) {
+        effects.add(new Skipped(index));
+    }
+
+    /**
+     * The state machine passed over an entry that log cleaning has removed, since later entries supersede it (section 5.3 of
+     * the Raft dissertation). Report no contents until the state machine has applied those later entries.
+     */
+    public void cleaned(long index) {
+        effects.add(new Cleaned(index));
+    }
+
+    /**
+     * The ID of the proposal that {@link RaftServer#propose} is handling, for {@link #committed} and {@link #rejected}. It is
+     * unique in the cluster, so it can go into a message or a record, and any server can reply at any later time.
+     *
+     * @throws IllegalStateException if it is called outside {@code propose}
+     */
+    public String proposal() {
+        if (proposal == null) {
+            throw new IllegalStateException("call proposal() within propose, and keep the ID until the reply");
+        }
+        return proposal;
+    }
+
+    /**
+     * The server told a client that its write is committed, even if the state machine refused the command.
+     *
+     * @param id the result of {@link #proposal}
+     */
+    public void committed(String id) {
+        replies.add(new Reply(Objects.requireNonNull(id), true, effects.size()));
+    }
+
+    /**
+     * The server told a client that its write will never be committed. Report nothing for a timeout, a lost leadership or any
+     * other reply that leaves the outcome unknown.
+     *
+     * @param id the result of {@link #proposal}
+     */
+    public void rejected(String id) {
+        replies.add(new Reply(Objects.requireNonNull(id), false, effects.size()));
+    }
+
     /**
      * Reports an event of a client's read; FORMAT.md describes these events. Report {@code CONFIRM_READ} before
      * the message that carries the confirmation. Otherwise a crash between the two hides it, and a correct read fails the
@@ -253,7 +355,7 @@ public final class Deeds {
             throw new IllegalArgumentException(
                     event.label() + " is not a read event: use START_READ, CONFIRM_READ, ANSWER_READ or LEASE_READ");
         }
-        effects.add(new Told(event, read, null));
+        effects.add(new Told(event, read, null, null));
     }
 
     /**
@@ -262,10 +364,31 @@ public final class Deeds {
      * @param event {@code ANSWER_READ} or {@code LEASE_READ}
      */
     public void read(TraceAction event, String read, long index) {
+        answer(event, read, index, null);
+    }
+
+    /**
+     * Reports the answer to a read with the contents that the client gets.
+     *
+     * @param event {@code ANSWER_READ} or {@code LEASE_READ}
+     * @param contents the state that the answer was taken from, in the form of {@link #applied(long, String, String)}. Null if
+     *     it is not known
+     */
+    public void read(TraceAction event, String read, @Nullable String contents) {
+        answer(event, read, null, contents);
+    }
+
+    /** Like {@link #read(TraceAction, String, String)}, with the read index. */
+    public void read(TraceAction event, String read, long index, @Nullable String contents) {
+        answer(event, read, index, contents);
+    }
+
+    private void answer(TraceAction event, String read, @Nullable Long index, @Nullable String contents) {
         if (!event.answersRead()) {
-            throw new IllegalArgumentException(event.label() + " has no index: only AnswerRead and LeaseRead do");
+            throw new IllegalArgumentException(
+                    event.label() + " has no index or contents: only AnswerRead and LeaseRead do");
         }
-        effects.add(new Told(event, read, index));
+        effects.add(new Told(event, read, index, contents));
     }
 
     /**
@@ -313,6 +436,17 @@ public final class Deeds {
     /** All effects since the last {@link #take}. */
     List<Deed> recorded() {
         return effects;
+    }
+
+    void setProposal(@Nullable String id) {
+        proposal = id;
+    }
+
+    /** Removes and returns all replies so far. */
+    List<Reply> takeReplies() {
+        List<Reply> taken = replies.isEmpty() ? List.of() : replies;
+        replies = replies.isEmpty() ? replies : new ArrayList<>();
+        return taken;
     }
 
     /** Removes and returns all effects so far. */

@@ -1,5 +1,6 @@
 package dev.checkedraft.existing;
 
+import dev.checkedraft.core.LogChange;
 import dev.checkedraft.core.MessageKind;
 import dev.checkedraft.drive.ClusterRun;
 import dev.checkedraft.drive.Count;
@@ -47,12 +48,14 @@ record EffectProcessor(
     }
 
     /**
-     * Carries out one input's effects in three passes: writes and sends, then applied values, then read results. So
+     * Carries out one input's effects in four passes: writes and sends, applied values, replies, and read results. So
      * each check sees everything that it depends on.
      */
-    void process(List<Deed> effects, Trigger trigger) {
+    void process(Output output, Trigger trigger) {
+        List<Deed> effects = output.effects();
         performWritesAndSends(effects, trigger);
         effects.forEach(effect -> updateStateMachine(effect, trigger));
+        output.replies().forEach(reply -> monitor.clients().onReply(node, reply.proposal(), reply.isCommitted()));
         effects.forEach(this::checkReadResult);
     }
 
@@ -74,6 +77,12 @@ record EffectProcessor(
             disk.apply(effect);
             if (effect instanceof Written written) {
                 context.history().wrote(written.file);
+                LogChange change = written.log;
+                if (change != null) {
+                    monitor.clients().onLogChange(node, change);
+                }
+            } else if (effect instanceof Deeds.Changed changed) {
+                monitor.clients().onLogChange(node, changed.log());
             } else if (effect instanceof Deeds.Synced synced) {
                 context.history().synced(synced.file(), disk.isSynced());
             }
@@ -99,18 +108,15 @@ record EffectProcessor(
         if (description != null) {
             context.count(Count.DESCRIBED_MESSAGES);
         }
-        int to = NodeIds.number(sent.to);
-        if (to != node.number) {
-            monitor.onSend(node, sent.to, description, handled);
-            run.send(
-                    node.number,
-                    to,
-                    kind == null ? MessageKind.APPEND_ENTRIES : kind,
-                    description == null
-                            ? PortMessage.NONE
-                            : new PortMessage(Descriptions.fields(description).map()),
-                    sent);
-        }
+        monitor.onSend(node, sent.to, description, handled);
+        run.send(
+                node.number,
+                NodeIds.number(sent.to),
+                kind == null ? MessageKind.APPEND_ENTRIES : kind,
+                description == null
+                        ? PortMessage.NONE
+                        : new PortMessage(Descriptions.fields(description).map()),
+                sent);
     }
 
     private void updateStateMachine(Deed effect, Trigger trigger) {
@@ -118,6 +124,8 @@ record EffectProcessor(
             recordSnapshot(written.snapshotIndex, trigger);
         } else if (effect instanceof Deeds.Skipped skipped) {
             monitor.onSkip(node, skipped.index());
+        } else if (effect instanceof Deeds.Cleaned cleaned) {
+            monitor.onCleaned(node, cleaned.index());
         } else if (effect instanceof Applied applied && !node.isWitness()) {
             if (applied.contents() != null && !context.hasStates()) {
                 // The server may take snapshots unasked. If it skips a value without one, its contents show that.
@@ -164,7 +172,7 @@ record EffectProcessor(
             // Without a read index, the server may delay its response until it has applied up to its commit index.
             Long index = read.index();
             long mayWaitFor = index == null ? node.commitIndex() : 0;
-            monitor.onReadResult(node, read.read(), index == null ? 0 : index, mayWaitFor);
+            monitor.onReadResult(node, read.read(), index == null ? 0 : index, mayWaitFor, read.contents());
         }
     }
 }

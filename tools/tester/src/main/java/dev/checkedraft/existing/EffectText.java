@@ -7,10 +7,13 @@ import dev.checkedraft.existing.Deeds.Told;
 import dev.checkedraft.existing.Deeds.Written;
 import dev.checkedraft.port.PortText;
 import dev.checkedraft.port.ShortText;
+import java.util.ArrayDeque;
 import java.util.ArrayList;
+import java.util.Deque;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.function.UnaryOperator;
 
 /** Formats a server's effects, such as writes, sends and applied entries, for reports. */
 final class EffectText {
@@ -20,14 +23,27 @@ final class EffectText {
      * Describes the effects, one per line. If a crash interrupts them, the last line says where.
      *
      * @param deferred the queued message that each {@code Handles} effect refers to
-     * @param completed the number of effects that complete before a crash
+     * @param completed the effects and replies that take place before a crash
+     * @param values gives the value of a proposal, by its ID
      */
-    static List<String> describe(List<Deed> effects, Map<Deed, Sent> deferred, int completed) {
-        int end = Math.min(completed, effects.size());
+    static List<String> describe(
+            List<Deed> effects, Output completed, Map<Deed, Sent> deferred, UnaryOperator<String> values) {
+        int end = completed.effects().size();
+        Deque<Deeds.Reply> replies = new ArrayDeque<>(completed.replies());
         List<String> lines = new ArrayList<>();
         // Consecutive sends of the same message are merged into one line.
         Map<String, List<String>> receivers = new LinkedHashMap<>();
-        for (Deed effect : effects.subList(0, end)) {
+        for (int k = 0; k <= end; k++) {
+            while (!replies.isEmpty() && replies.element().position() == k) {
+                Deeds.Reply reply = replies.remove();
+                flushSends(lines, receivers);
+                lines.add("replies that " + ShortText.of(values.apply(reply.proposal())) + " (" + reply.proposal()
+                        + ") is " + (reply.isCommitted() ? "committed" : "rejected"));
+            }
+            if (k == end) {
+                break;
+            }
+            Deed effect = effects.get(k);
             Sent handled = effect instanceof Deeds.Handles ? deferred.get(effect) : null;
             String text = handled == null ? text(effect) : "handles " + handled + senderSuffix(handled);
             if (effect instanceof Sent sent) {
@@ -70,9 +86,13 @@ final class EffectText {
                 yield "applies " + value + " at index " + applied.index();
             }
             case Deeds.Skipped skipped -> "skips index " + skipped.index();
+            case Deeds.Cleaned cleaned -> "passes over the cleaned index " + cleaned.index();
+            case Deeds.SentToSelf own -> "sends " + own.sent() + " to itself";
             case Told read -> {
+                String contents = read.contents();
                 String index = read.index() == null ? "" : " with index " + read.index();
-                yield read.event().label() + " " + ShortText.of(read.read()) + index;
+                yield read.event().label() + " " + ShortText.of(read.read()) + index
+                        + (contents == null ? "" : ", returning \"" + ShortText.of(contents) + "\"");
             }
             case Deeds.Handles handles -> "handles " + PortText.nativeText(handles.message(), "");
             case Deeds.Synced synced -> {

@@ -5,6 +5,7 @@ import dev.checkedraft.core.Entry;
 import dev.checkedraft.core.LogChange;
 import dev.checkedraft.core.Message.AppendEntries;
 import dev.checkedraft.core.Voters;
+import dev.checkedraft.drive.ClientMonitor;
 import dev.checkedraft.drive.ClusterRun;
 import dev.checkedraft.drive.Count;
 import dev.checkedraft.drive.DrivenNode;
@@ -42,6 +43,7 @@ import dev.checkedraft.trace.ReportedMessage;
 import dev.checkedraft.trace.ReportedState;
 import dev.checkedraft.trace.StateFields;
 import dev.checkedraft.trace.TraceHeader;
+import java.util.ArrayList;
 import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Map;
@@ -62,6 +64,8 @@ final class ExistingNode extends DrivenNode {
     private final SimulatedDisk disk = new SimulatedDisk();
 
     private final ReceivedMessages received = new ReceivedMessages();
+
+    private final Loopback loopback;
 
     /** The server under test; null while it is down. */
     private @Nullable RaftServer server = null;
@@ -92,6 +96,7 @@ final class ExistingNode extends DrivenNode {
     ExistingNode(ClusterRun run, int number, IntFunction<RaftServer> servers, AtomicInteger clusterReadCount) {
         super(run, number);
         this.servers = servers;
+        this.loopback = new Loopback(name, received);
         this.clusterReadCount = clusterReadCount;
     }
 
@@ -150,10 +155,13 @@ final class ExistingNode extends DrivenNode {
     }
 
     private void handleStartEffects() {
-        List<Deed> effects = recorder.take();
-        if (!effects.isEmpty()) {
-            updateEstimate(InputKind.OTHER, effects);
-            handleEffects(effects, queryState(), null);
+        Output output = collectOutput(queryState());
+        if (!output.effects().isEmpty()) {
+            state = ReportedState.of(output.state());
+            updateEstimate(InputKind.OTHER, output.effects());
+            handleEffects(output, null);
+        } else {
+            handleOnlyReplies(output, null);
         }
     }
 
@@ -171,6 +179,7 @@ final class ExistingNode extends DrivenNode {
                         ? List.of()
                         : List.of("loses " + lost + " unsynced " + Plurals.things(lost, "writes")));
         received.clear();
+        loopback.clear();
         if (estimate != null) {
             estimate.onCrash();
         }
@@ -211,12 +220,10 @@ final class ExistingNode extends DrivenNode {
         } else if (input instanceof Heartbeat) {
             return leads() && tickUntilEffect(run.setup().heartbeatInterval(), crash);
         } else if (input instanceof Propose propose) {
-            monitor.onPropose(propose.value());
-            submit(target -> target.propose(propose.value()), InputKind.PROPOSAL, crash);
+            propose(propose.value(), crash);
         } else if (input instanceof Append append) {
-            monitor.onPropose(append.value());
             for (int k = 0; k < append.count() && isUp(); k++) {
-                submit(target -> target.propose(append.value()), InputKind.PROPOSAL, null);
+                propose(append.value(), null);
             }
         } else if (input instanceof ChangeVoters change) {
             Voters next = voters().next(change.names());
@@ -241,6 +248,16 @@ final class ExistingNode extends DrivenNode {
             throw new IllegalStateException("an adapter has no input for " + input);
         }
         return true;
+    }
+
+    private void propose(String value, @Nullable CrashWithin crash) {
+        String id = monitor.onPropose(this, value);
+        Consumer<RaftServer> input = target -> {
+            recorder.setProposal(id);
+            target.propose(value);
+            recorder.setProposal(null);
+        };
+        submit(input, InputKind.PROPOSAL, crash);
     }
 
     private boolean isSupportedConfiguration(List<String> voters) {
@@ -285,7 +302,7 @@ final class ExistingNode extends DrivenNode {
         // The implementation's own leader may never send this message, so later findings count only as deviations.
         context.findings().capGrades(Grade.DEVIATES);
         Sent sent = new Sent(new Slice(slice), slice.to(), MessageFields.of(slice), false);
-        handleEffects(List.of(sent), queryState(), null);
+        handleEffects(new Output(List.of(sent), List.of(), queryState()), null);
     }
 
     /** Tells the server, once, that its message has arrived or was lost, if it asked to be notified. */
@@ -312,9 +329,9 @@ final class ExistingNode extends DrivenNode {
         context.setActiveNode(name);
         run.record().markInput();
         context.count(Count.INPUTS);
-        StateFields after = call(input);
-        List<Deed> effects = recorder.take();
-        ReportedState newState = ReportedState.of(after);
+        Output output = collectOutput(call(input));
+        List<Deed> effects = output.effects();
+        ReportedState newState = ReportedState.of(output.state());
         boolean hasEffects = !newState.equals(state) || !effects.stream().allMatch(this::repeatsState);
         if (hasEffects || arriving != null) {
             committedBefore = commitIndex();
@@ -324,9 +341,20 @@ final class ExistingNode extends DrivenNode {
             boolean sends = effects.stream().anyMatch(Sent.class::isInstance);
             run.record().markActivity(sends && !leads(), sends);
             state = newState;
-            handleEffects(effects, after, crash);
+            handleEffects(output, crash);
+        } else {
+            handleOnlyReplies(output, crash);
         }
         return hasEffects;
+    }
+
+    /** Delivers the server's messages to itself, and takes all that it has reported. {@code after} is its current state. */
+    private Output collectOutput(StateFields after) {
+        List<StateFields> states = new ArrayList<>(List.of(after));
+        loopback.deliver(server(), recorder.recorded(), input -> states.add(call(_ -> input.run())));
+        List<Deed> effects = recorder.take();
+        RpcResponses.correctTerms(effects, state.currentTerm(), states.getLast());
+        return new Output(effects, recorder.takeReplies(), states.getLast());
     }
 
     private boolean repeatsState(Deed effect) {
@@ -370,7 +398,8 @@ final class ExistingNode extends DrivenNode {
     // Effects ---------------------------------------------------------------------------------------------------------
 
     /** Records, traces and processes the effects of one input, up to a crash if there is one. */
-    private void handleEffects(List<Deed> effects, StateFields after, @Nullable CrashWithin crash) {
+    private void handleEffects(Output output, @Nullable CrashWithin crash) {
+        List<Deed> effects = output.effects();
         effects.forEach(this::checkRecipient);
         Map<Deed, Sent> deferred = received.handledIn(effects);
         Sent message = arriving == null ? null : (Sent) arriving.payload;
@@ -378,10 +407,9 @@ final class ExistingNode extends DrivenNode {
         if (trigger.handlesDeferred()) {
             context.history().handledDeferred();
         }
-        int completedCount = crash == null ? effects.size() : Math.min(crash.deeds(), effects.size());
-        run.record().add(() -> EffectText.describe(effects, deferred, completedCount));
-        trace(stepTracer -> stepTracer.onEffects(effects, after, trigger.description(), crash));
-        List<Deed> completed = crash == null ? effects : effects.subList(0, completedCount);
+        Output completed = crash == null ? output : output.upTo(crash.deeds());
+        describe(effects, completed, deferred);
+        trace(stepTracer -> stepTracer.onEffects(effects, output.state(), trigger.description(), crash));
         new EffectProcessor(run, context, monitor, this, disk, received).process(completed, trigger);
         if (run.hasOption(Extra.MEMBERS)
                 && context.counts().uses(Extra.MEMBERS) == 0
@@ -394,15 +422,32 @@ final class ExistingNode extends DrivenNode {
                 crash();
             }
         } else {
-            for (Deed effect : effects.subList(completed.size(), effects.size())) {
+            for (Deed effect : effects.subList(completed.effects().size(), effects.size())) {
                 if (effect instanceof Applied applied) {
-                    monitor.machines().mayHaveApplied(number, applied.index());
+                    monitor.onInterruptedApply(this, applied.index(), applied.value(), applied.contents());
                 }
             }
             disk.syncOldest(crash.kept());
             trace(StepTracer::crash);
             stopAndLoseUnsynced();
         }
+    }
+
+    /** Handles an input that changes nothing, but to which the server may reply. That is no step of the spec. */
+    private void handleOnlyReplies(Output output, @Nullable CrashWithin crash) {
+        if (!output.replies().isEmpty()) {
+            Output completed = crash == null ? output : output.upTo(crash.deeds());
+            describe(completed.effects(), completed, Map.of());
+            completed
+                    .replies()
+                    .forEach(reply -> monitor.clients().onReply(this, reply.proposal(), reply.isCommitted()));
+        }
+    }
+
+    private void describe(List<Deed> effects, Output completed, Map<Deed, Sent> deferred) {
+        ClientMonitor clients = monitor.clients();
+        completed.replies().forEach(reply -> clients.valueOf(reply.proposal())); // fails now if the ID is unknown
+        run.record().add(() -> EffectText.describe(effects, completed, deferred, clients::valueOf));
     }
 
     private void checkRecipient(Deed effect) {

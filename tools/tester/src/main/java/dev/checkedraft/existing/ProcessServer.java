@@ -12,6 +12,7 @@ import dev.checkedraft.port.ProtocolException;
 import dev.checkedraft.port.StartInput;
 import dev.checkedraft.trace.Quorums;
 import dev.checkedraft.trace.StateFields;
+import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.stream.Collectors;
@@ -75,7 +76,16 @@ final class ProcessServer implements RaftServer {
 
     @Override
     public void receive(Object message) {
-        ask("{\"message\":" + message + "}");
+        ask(messageInput(message));
+    }
+
+    private static String messageInput(Object message) {
+        return "{\"message\":" + message + "}";
+    }
+
+    /** False if the server is played back from a transcript that does not continue with this message. */
+    boolean mayReceive(Object message) {
+        return process.mayAsk(messageInput(message));
     }
 
     @Override
@@ -85,7 +95,11 @@ final class ProcessServer implements RaftServer {
 
     @Override
     public void propose(String value) {
-        ask(PortJson.write(Map.of("propose", Map.of("value", value))));
+        Map<String, String> proposal = new LinkedHashMap<>(Map.of("value", value));
+        if (capabilities.replies()) {
+            proposal.put("id", effects.proposal());
+        }
+        ask(PortJson.write(Map.of("propose", proposal)));
     }
 
     @Override

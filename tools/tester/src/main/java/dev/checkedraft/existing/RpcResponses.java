@@ -16,13 +16,13 @@ import java.util.List;
 final class RpcResponses {
     private RpcResponses() {}
 
-    /** Rewrites the responses among one answer's effects, given the server's states before and after. */
-    static void correctTerms(List<Deed> effects, StateFields before, StateFields after) {
-        StateFields current = before;
+    /** Rewrites the responses among one answer's effects, given the server's term before and its state after. */
+    static void correctTerms(List<Deed> effects, long termBefore, StateFields after) {
+        long current = termBefore;
         for (int k = 0; k < effects.size(); k++) {
             Deed effect = effects.get(k);
             if (effect instanceof Stepped stepped) {
-                current = stepped.state();
+                current = ReportedState.of(stepped.state()).currentTerm();
             } else if (effect instanceof Sent sent && sent.requestTerm > 0 && sent.description != null) {
                 StateFields next = Deeds.firstState(effects.subList(k, effects.size()), after);
                 MessageFields normalized = withEffectiveTerm(sent.description, sent.requestTerm, current, next);
@@ -38,10 +38,10 @@ final class RpcResponses {
      * term for a rejection. A higher term in the response itself is kept.
      */
     private static MessageFields withEffectiveTerm(
-            ReportedMessage response, long requestTerm, StateFields before, StateFields after) {
+            ReportedMessage response, long requestTerm, long termBefore, StateFields after) {
         boolean accepts = response.accepts();
         long adoptedTerm = Math.min(requestTerm, ReportedState.of(after).currentTerm());
-        long serverTerm = Math.max(ReportedState.of(before).currentTerm(), adoptedTerm);
+        long serverTerm = Math.max(termBefore, adoptedTerm);
         long term = Math.max(response.term(), accepts ? requestTerm : serverTerm);
         return response.isOfElection()
                 ? MessageFields.requestVoteResponse(term, response.from(), response.to(), accepts)

@@ -230,11 +230,6 @@ public record Failure(
         };
     }
 
-    /** Whether a state machine has lost data, even if the grade was capped. */
-    public boolean losesValue() {
-        return uncappedGrade() == Grade.LOSES_DATA && blame.brokenRule != Rule.READ;
-    }
-
     /** The details, without the line that quotes a rule. */
     public List<String> detailsWithoutRule() {
         List<String> rest = new ArrayList<>(details);

@@ -44,6 +44,11 @@ public interface Pipe extends AutoCloseable {
         return false;
     }
 
+    /** False if this pipe plays back a transcript that does not continue with this input. */
+    default boolean mayAsk(String input) {
+        return true;
+    }
+
     /** Fails if the node has written unsolicited output. */
     void checkQuiet() throws PortException;
 

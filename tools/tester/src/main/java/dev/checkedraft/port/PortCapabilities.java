@@ -14,6 +14,7 @@ import java.util.stream.Stream;
  * @param many whether one process can host several nodes
  * @param onAppend whether a membership change takes effect when appended, as opposed to when committed
  * @param orderedLinks whether it needs FIFO links without duplication
+ * @param replies whether each proposal comes with an ID, to which the adapter can reply
  * @param settings opaque text that is passed back in each later {@code start}; may be empty
  * @param notes extra text for reports
  * @param quorums quorum sizes by voter count; the default is a majority
@@ -24,6 +25,7 @@ public record PortCapabilities(
         boolean many,
         boolean onAppend,
         boolean orderedLinks,
+        boolean replies,
         String settings,
         AdapterNotes notes,
         Map<Integer, Quorums> quorums) {
@@ -64,7 +66,7 @@ public record PortCapabilities(
 
     /** Creates capabilities without settings or notes, and with majority quorums. */
     public PortCapabilities(List<String> with, boolean reuse, boolean many, boolean onAppend, boolean orderedLinks) {
-        this(with, reuse, many, onAppend, orderedLinks, "", AdapterNotes.NONE, Map.of());
+        this(with, reuse, many, onAppend, orderedLinks, false, "", AdapterNotes.NONE, Map.of());
     }
 
     private static Map<Integer, Quorums> parseQuorums(JsonFields byVoterCount) throws ProtocolException {
@@ -115,7 +117,16 @@ public record PortCapabilities(
             return;
         }
         fields.only(List.of(
-                "protocol", "reuse", "many", "with", "votersTakeEffect", "links", "settings", "notes", "quorums"));
+                "protocol",
+                "reuse",
+                "many",
+                "with",
+                "votersTakeEffect",
+                "links",
+                "replies",
+                "settings",
+                "notes",
+                "quorums"));
         List<String> with = fields.has("with") ? fields.strings("with") : List.of();
         boolean onAppend = with.contains(MEMBERS)
                 && fields.oneOf("votersTakeEffect", List.of("appended", "committed"))
@@ -128,7 +139,8 @@ public record PortCapabilities(
         AdapterNotes notes = fields.has("notes") ? AdapterNotes.read(fields.object("notes")) : AdapterNotes.NONE;
         Map<Integer, Quorums> quorums = fields.has("quorums") ? parseQuorums(fields.object("quorums")) : Map.of();
         try {
-            throw new Detected(new PortCapabilities(with, reuse, many, onAppend, ordered, settings, notes, quorums));
+            throw new Detected(new PortCapabilities(
+                    with, reuse, many, onAppend, ordered, fields.isTrue("replies"), settings, notes, quorums));
         } catch (IllegalArgumentException e) {
             throw new ProtocolException(String.valueOf(e.getMessage()));
         }

@@ -8,6 +8,7 @@ import dev.checkedraft.existing.Deeds.Deed;
 import dev.checkedraft.existing.Deeds.Sent;
 import dev.checkedraft.existing.Deeds.Written;
 import dev.checkedraft.port.ProtocolException;
+import dev.checkedraft.trace.StateFields;
 import java.util.Collections;
 import java.util.List;
 import java.util.Map;
@@ -93,6 +94,7 @@ class AnswerParserTest {
                             state.formatted(after),
                             send.formatted(counts),
                             state.formatted(9)));
+            RpcResponses.correctTerms(did, 0, new StateFields());
             assertEquals(
                     Descriptions.fields(((Sent) did.get(3)).description).map(),
                     Descriptions.fields(((Sent) did.get(1)).description).map());
@@ -134,7 +136,7 @@ class AnswerParserTest {
         refused("{\"done\":[]," + STATE + "}", "unknown field done");
         refused(
                 "{\"did\":[{\"sned\":1}]," + STATE + "}",
-                "did[0] must have one of the fields write, sync, send, apply, skip, read, state");
+                "did[0] must have one of the fields write, sync, send, apply, skip, cleaned, reply, read, state");
         refused("{\"did\":[{\"send\":1,\"to\":\"n4\"}]," + STATE + "}", "did[0].to must be one of n1, n2, n3");
         refused(
                 "{\"did\":[{\"send\":1,\"to\":\"n2\",\"is\":{\"type\":\"PreVote\",\"term\":1}}]," + STATE + "}",
@@ -146,6 +148,13 @@ class AnswerParserTest {
                 "{\"state\":{\"currentTerm\":1.5,\"role\":\"Follower\",\"commitIndex\":0}}",
                 "currentTerm must be an integer");
         refused("{" + STATE + "} x", "not JSON");
+        refused("{\"did\":[{\"reply\":{\"outcome\":\"committed\"}}]}", "did[0].reply has no field id");
+        refused(
+                "{\"did\":[{\"reply\":{\"id\":\"p1\",\"outcome\":\"unknown\"}}]}",
+                "did[0].reply.outcome must be one of committed, rejected");
+        refused(
+                "{\"did\":[{\"read\":{\"event\":\"StartRead\",\"value\":\"r1\",\"contents\":\"\"}}]}",
+                "did[0].read has contents, so its event must be AnswerRead or LeaseRead");
     }
 
     /** The parser reports no location for a violated limit. */

@@ -209,7 +209,7 @@ class ReadsAtFollowersTest {
         String line = "{\"did\":[{\"read\":{\"event\":\"%s\",\"value\":\"r1\",\"index\":7}}]}";
         Deeds effects = new Deeds();
         answers.read(line.formatted("AnswerRead"), effects);
-        assertEquals(List.of(new Deeds.Told(TraceAction.ANSWER_READ, "r1", 7L)), effects.take());
+        assertEquals(List.of(new Deeds.Told(TraceAction.ANSWER_READ, "r1", 7L, null)), effects.take());
         assertThrows(ProtocolException.class, () -> answers.read(line.formatted("StartRead"), effects));
     }
 }

@@ -28,6 +28,12 @@ import org.checkerframework.checker.nullness.qual.Nullable;
  * membership changes on both sides of a partition, and a leader whose disk has lost keys.
  */
 final class OptionMoves {
+    // Distinct values, in the form that all generators use.
+    private static final String NEWER_VALUE = "w1";
+    private static final String MISSED_VALUE = "w2";
+    private static final String LOST_VALUE = "w3";
+    private static final String DELAYED_VALUE = "w4";
+
     /** The fault-free ticks that key repair needs: nodes compare keys after 20 ticks under one leader, then repair. */
     private static final int KEY_REPAIR_TICKS = 30;
 
@@ -126,7 +132,7 @@ final class OptionMoves {
         }
         run.step(new Partition(hasAlly ? List.of(leader, ally) : List.of(leader)));
         elect(next);
-        run.input(new Propose(next, "newer"));
+        run.input(new Propose(next, NEWER_VALUE));
         replicate(next, 2);
         read(leader);
         if (hasAlly) {
@@ -164,7 +170,7 @@ final class OptionMoves {
             run.startElection(absent);
         }
         for (int k = rng.below(3); k >= 0; k--) {
-            run.input(new Propose(leader, "missed"));
+            run.input(new Propose(leader, MISSED_VALUE));
         }
         if (run.changesVoters() && rng.chance(0.5)) {
             run.changeVoters();
@@ -191,10 +197,10 @@ final class OptionMoves {
         int next = run.anyOther(leader);
         run.step(new Partition(List.of(leader)));
         for (int k = rng.below(5); k >= 0; k--) {
-            run.input(new Propose(leader, "lost"));
+            run.input(new Propose(leader, LOST_VALUE));
         }
         elect(next);
-        run.input(new Propose(next, "newer"));
+        run.input(new Propose(next, NEWER_VALUE));
         replicate(next, 2);
         compact(next);
         loseEntriesFor(leader);
@@ -220,11 +226,11 @@ final class OptionMoves {
         run.step(new HealAll());
         replicate(leader, 2);
         run.step(new Cut(leader, follower));
-        run.input(new Propose(leader, "delayed"));
+        run.input(new Propose(leader, DELAYED_VALUE));
         replicate(leader, 1);
         compact(leader);
         for (int k = rng.below(3); k > 0; k--) {
-            run.input(new Propose(leader, "delayed"));
+            run.input(new Propose(leader, DELAYED_VALUE));
         }
         List<? extends Envelope<?>> delayed = run.cluster.links().oldestFirst();
         run.step(new HealAll());

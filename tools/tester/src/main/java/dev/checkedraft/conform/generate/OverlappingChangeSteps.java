@@ -84,7 +84,7 @@ public final class OverlappingChangeSteps implements Scheduler {
         run.step(new Partition(List.of(leader)));
         boolean hasSnapshots = run.hasOption(Extra.SNAPSHOTS);
         for (int k = hasSnapshots ? 0 : rng.below(3); k > 0; k--) {
-            run.step(new Propose(leader, "lost" + k));
+            run.step(new Propose(leader, "w" + k));
         }
         run.step(new ChangeVoters(leader, voters));
         runForTimeouts(run, progress, 2);

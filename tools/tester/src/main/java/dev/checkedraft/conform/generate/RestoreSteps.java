@@ -8,6 +8,7 @@ import dev.checkedraft.schedule.Decision.Compact;
 import dev.checkedraft.schedule.Decision.Deliver;
 import dev.checkedraft.schedule.Decision.Drop;
 import dev.checkedraft.schedule.Decision.Propose;
+import dev.checkedraft.schedule.Decision.Read;
 import dev.checkedraft.schedule.Decision.Tick;
 import dev.checkedraft.schedule.Decision.Timeout;
 import dev.checkedraft.schedule.NodeIds;
@@ -20,6 +21,7 @@ import java.util.function.Predicate;
 /**
  * Makes state machines load snapshots and restart, under steady load. A wrong state shows only when its server applies
  * another value, so each fault is followed by one. Scenarios commit too few values for that, and end too soon.
+ * If the run has reads, they come right before and after each batch of writes, and during snapshot transfers.
  */
 public final class RestoreSteps {
     private static final int OUTAGES = 2;
@@ -76,6 +78,7 @@ public final class RestoreSteps {
     /** Lets a server catch up despite lost and reordered messages, its own crashes, and the leader's newer snapshots. */
     private void transfer(int laggard, List<Integer> others) {
         for (int k = 0; k < TRANSFER_STEPS; k++) {
+            read(List.of(laggard), 0.15);
             List<NetworkMessage> waiting = network.inFlight(message -> true);
             NetworkMessage next = waiting.isEmpty() ? null : rng.chance(0.7) ? waiting.get(0) : rng.pick(waiting);
             if (next == null) {
@@ -111,6 +114,15 @@ public final class RestoreSteps {
         run.leaders().forEach(leader -> network.submit(new Compact(leader)));
     }
 
+    /** Sends a read to each server of the group with this probability. Returns whether any was applicable. */
+    private boolean read(List<Integer> group, double chance) {
+        boolean hasRead = false;
+        for (int node : run.hasOption(Extra.READS) ? group : List.<Integer>of()) {
+            hasRead |= rng.chance(chance) && network.submit(new Read(node));
+        }
+        return hasRead;
+    }
+
     /** Elects a leader if there is none, proposes values, and gives the group a heartbeat's time to apply them. */
     private void commit(int values, List<Integer> group) {
         for (int candidate : Phase.shuffled(rng, group)) {
@@ -119,9 +131,13 @@ public final class RestoreSteps {
                 network.exchange(false, group, () -> false);
             }
         }
+        if (values > 0 && read(group, 0.4)) {
+            network.exchange(false, group, () -> false);
+        }
         for (int k = 0; k < values; k++) {
             run.leaders().forEach(leader -> network.submit(new Propose(leader, "w" + run.stepNumber())));
         }
+        read(group, 0.15);
         for (int tick = 0; tick <= run.setup().heartbeatInterval(); tick++) {
             network.exchange(false, group, () -> false);
             group.forEach(node -> network.submit(new Tick(node)));

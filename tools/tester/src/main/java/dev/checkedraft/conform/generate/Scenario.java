@@ -142,6 +142,7 @@ public final class Scenario {
         }
         commitLastValues();
         failOver();
+        run.settleAnswers();
     }
 
     /** May commit further values before the final failover, since values with few replicas are the easiest to lose. */

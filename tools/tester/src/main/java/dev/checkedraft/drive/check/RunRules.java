@@ -5,6 +5,7 @@ import static dev.checkedraft.trace.ReportedMessage.UNKNOWN;
 import dev.checkedraft.core.Entry;
 import dev.checkedraft.core.Voters;
 import dev.checkedraft.safety.rules.Checked;
+import dev.checkedraft.safety.rules.CommitMonitor.Permission;
 import dev.checkedraft.safety.rules.Position;
 import dev.checkedraft.safety.rules.Promises;
 import dev.checkedraft.safety.rules.Rule;
@@ -245,6 +246,28 @@ public final class RunRules implements Promises {
             monitor.forgetLogs(); // the adapter evidently does not describe its log writes
             monitor.commits().commit(node.name(), Position.unknownAt(index), true);
         }
+    }
+
+    /** Whether the Commit rule would now let a server apply the entry at a position. */
+    public Permission mayApply(Position position) {
+        servers.stream().filter(server -> holds(server.log(), position)).forEach(this::learnBases);
+        Permission permission = monitor.commits().mayApply(position);
+        return permission == Permission.DENIED && isOldAndFullyReplicated(position, latestTerm())
+                ? Permission.GRANTED
+                : permission;
+    }
+
+    /** Notes that a node has acknowledged the write at a position to a client, which {@link #mayApply} allows. */
+    public void onReply(String name, Position position) {
+        monitor.commits().commit(name, position, !isOldAndFullyReplicated(position, latestTerm()));
+    }
+
+    /** The highest term of any server; {@code MAX_VALUE} if a server reports none. */
+    private long latestTerm() {
+        return servers.stream()
+                .mapToLong(server -> server.term() == UNKNOWN ? Long.MAX_VALUE : server.term())
+                .max()
+                .orElse(0);
     }
 
     public void onLogGap(NodeView node) {

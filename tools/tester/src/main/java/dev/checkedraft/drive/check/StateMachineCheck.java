@@ -10,6 +10,7 @@ import dev.checkedraft.safety.rules.Checked;
 import dev.checkedraft.safety.rules.Checked.Subject;
 import dev.checkedraft.safety.rules.UncheckedReasons;
 import dev.checkedraft.schedule.NodeIds;
+import java.util.Arrays;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
@@ -153,6 +154,19 @@ public final class StateMachineCheck {
                 : problem;
     }
 
+    /** Checks that a node passes over an entry which log cleaning has removed. Returns null if no value is lost. */
+    public @Nullable Problem onCleaned(int node, long index) {
+        if (index > Arrays.stream(highestEverApplied).max().orElse(0)) {
+            return new Problem(
+                    "passed over index " + index + " as cleaned, but no server has applied it", SKIPPED_VALUE);
+        }
+        ApplyCheck check = new ApplyCheck(node, index, null);
+        lastApplied[node] = index;
+        highestEverApplied[node] = Math.max(highestEverApplied[node], index);
+        check.checkGap();
+        return check.hasLoss() ? check.replicaProblem : check.logProblem;
+    }
+
     /** Records an applied value, and returns what was recorded at this index before; null if nothing was. */
     private @Nullable FirstApplied recordApplied(int node, long index, @Nullable String value) {
         lastApplied[node] = index;
@@ -181,6 +195,9 @@ public final class StateMachineCheck {
         /** The last index that the node may have restored from its own snapshot. */
         private final long restorableUpTo;
 
+        /** The highest index that the node had applied before, across all restarts. */
+        private final long appliedBefore;
+
         /** A conflict with what nodes have applied, as opposed to a conflict with the committed log. */
         private @Nullable Problem replicaProblem = null;
 
@@ -191,6 +208,7 @@ public final class StateMachineCheck {
             this.node = node;
             this.index = index;
             this.value = value;
+            appliedBefore = highestEverApplied[node];
             previous = snapshots.consumeLoaded(node, lastApplied[node], index);
             expected = (previous > 0 ? previous : highestEverApplied[node]) + 1;
             restorableUpTo = highestValueIndex[node] == 0 ? highestEverApplied[node] : highestValueIndex[node];
@@ -239,6 +257,8 @@ public final class StateMachineCheck {
                         String why = "but skipped " + text(missed.value) + " at index " + skipped;
                         if (!snapshots.areEnabled() && skipped <= bounds.undescribed) {
                             why += "; if it received a snapshot, list the feature \"snapshots\"";
+                        } else if (!isCovered && skipped <= appliedBefore) {
+                            why += "; if log cleaning removed that entry, report it as \"cleaned\"";
                         }
                         replicaProblem = problem(index, value, why, isCovered ? null : SKIPPED_VALUE);
                     }

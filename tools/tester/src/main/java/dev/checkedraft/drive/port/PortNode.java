@@ -336,7 +336,7 @@ final class PortNode extends DrivenNode {
         if (exchange.input() instanceof Read) {
             monitor.onReadStart(this, String.valueOf(exchange.step()));
         } else if (exchange.input() instanceof Propose propose) {
-            monitor.onPropose(TestValues.expand(propose.value()));
+            monitor.onPropose(this, TestValues.expand(propose.value()));
         }
         Action action = checker.checkAndGet(() -> checks.checkAction(exchange));
         state.persist(answer.persist());
@@ -354,7 +354,7 @@ final class PortNode extends DrivenNode {
         for (PortMessage message : exchange.messages()) {
             send(message, sentCount++ < sendLimit, exchange.received());
         }
-        answer.reads().forEach(read -> monitor.onReadResult(this, String.valueOf(read), state.applied(), 0));
+        answer.reads().forEach(read -> monitor.onReadResult(this, String.valueOf(read), state.applied(), 0, null));
         if (sendLimit == NO_CRASH) {
             monitor.onState(this, state.reported());
         }

@@ -130,6 +130,11 @@ public final class Playback implements Pipe.Launcher {
         }
 
         @Override
+        public boolean mayAsk(String input) {
+            return !isExhausted() && transcript.exchanges().get(next).input().equals(input);
+        }
+
+        @Override
         public void checkQuiet() {}
 
         @Override

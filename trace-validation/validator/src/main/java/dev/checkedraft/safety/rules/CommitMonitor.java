@@ -17,6 +17,14 @@ import org.checkerframework.checker.nullness.qual.Nullable;
 
 /** The part of a {@link RuleMonitor} that checks commits: each needs a quorum, and every later leader must have it. */
 public final class CommitMonitor {
+    /** Whether the Commit rule lets a server apply an entry: {@code MayApply} in RaftMessages.tla. */
+    public enum Permission {
+        GRANTED,
+        DENIED,
+        /** The logs or the quorums are unknown. */
+        UNKNOWN
+    }
+
     private final LeaderLogs logs;
     private final VoteMonitor votes;
     private final Consumer<RuleViolation> violations;
@@ -37,6 +45,9 @@ public final class CommitMonitor {
 
     /** The last position that any server has treated as committed. */
     private Position committed = Position.EMPTY;
+
+    /** Whether a server has treated an entry as committed without a quorum, so that {@link #committed} proves nothing. */
+    private boolean hasUnchosenCommit = false;
 
     /** For each term, the last position that its leader announced as committed, if that is beyond all earlier terms'. */
     private final NavigableMap<Long, Position> announced = new TreeMap<>();
@@ -122,6 +133,22 @@ public final class CommitMonitor {
         return sizes == null ? whyNoQuorums : Checked.FULLY;
     }
 
+    /** Whether a server could apply the entry at a position now. An old entry that all servers hold is not considered. */
+    public Permission mayApply(Position position) {
+        if (!logs.areKnown() || !logs.isWritten(position)) {
+            return Permission.UNKNOWN;
+        }
+        boolean isCovered = position.index() <= committed.index() && !hasUnchosenCommit;
+        if (isCovered && logs.lacks(committed.term(), position)) {
+            return Permission.DENIED;
+        }
+        Quorums sizes = quorums;
+        if (sizes == null) {
+            return Permission.UNKNOWN;
+        }
+        return isCovered || chosenAt(position, sizes.commit(), true) != null ? Permission.GRANTED : Permission.DENIED;
+    }
+
     /** A server in a term has said that a position is committed, so all later leaders must have it. */
     public void announce(long term, Position position) {
         Map.Entry<Long, Position> before = announced.floorEntry(term);
@@ -169,6 +196,7 @@ public final class CommitMonitor {
     private void checkChosen(String server, Position position, int quorum) {
         List<Position> withLeader = chosenAt(position, quorum, true);
         if (withLeader == null) {
+            hasUnchosenCommit = true;
             violations.accept(RuleViolation.of(
                     Rule.COMMIT,
                     server,
