@@ -15,14 +15,13 @@
 // decisions and sends the same messages as the port in Python, which compares states where this one listens to events.
 //
 // Pitfalls of JavaScript:
-// - node:readline treats U+2028 and U+2029 as line breaks. Values can contain them, so this file splits lines itself.
-// - An input chunk can end in the middle of a character. setEncoding("utf8") carries that part over to the next chunk.
 // - Numeric strings, such as object keys, compare as strings: "10" < "9".
 // - | and >> truncate numbers to 32 bits. Terms and indexes can be larger, and are exact up to 2^53.
 // - Math.random cannot be seeded, so the port uses SHA-256 instead.
 
 import { EventEmitter } from "node:events";
 import { createHash } from "node:crypto";
+import { createInterface } from "node:readline";
 
 const FOLLOWER = "Follower";
 const CANDIDATE = "Candidate";
@@ -356,10 +355,4 @@ function answerTo(line) {
   return JSON.stringify({ ...answer, number });
 }
 
-// Lines end in "\n" alone. node:readline would also end them at U+2028, which a value may hold.
-let rest = "";
-process.stdin.setEncoding("utf8").on("data", (chunk) => {
-  const lines = (rest + chunk).split("\n");
-  rest = lines.pop();
-  for (const line of lines) process.stdout.write(answerTo(line) + "\n");
-});
+createInterface({ input: process.stdin }).on("line", (line) => process.stdout.write(answerTo(line) + "\n"));

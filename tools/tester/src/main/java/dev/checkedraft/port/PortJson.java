@@ -183,4 +183,16 @@ public final class PortJson {
     public static String write(@Nullable Object value) {
         return JsonWriter.text(value);
     }
+
+    /**
+     * Returns equivalent JSON without the characters at which some line readers end a line, such as Node's {@code
+     * readline} and Python's {@code splitlines}. JSON allows a carriage return only between tokens, the other three only
+     * within strings, and no further control characters.
+     */
+    public static String escapeLineEnds(String json) {
+        return json.replace('\r', ' ')
+                .replace("\u0085", "\\u0085")
+                .replace("\u2028", "\\u2028")
+                .replace("\u2029", "\\u2029");
+    }
 }

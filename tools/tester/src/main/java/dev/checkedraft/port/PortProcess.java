@@ -190,7 +190,8 @@ public final class PortProcess implements Pipe {
                 .sum();
         int oldLimit = maxLineBytes;
         maxLineBytes = (int) Math.min(MAX_ECHOES * MAX_LINE_BYTES, oldLimit + MAX_ECHOES * longInputChars);
-        byte[] bytes = (String.join("\n", inputs) + "\n").getBytes(StandardCharsets.UTF_8);
+        // An input may quote an adapter's own JSON, so escape the whole text. Lockstep's ASCII lines stay as they are.
+        byte[] bytes = PortJson.escapeLineEnds(String.join("\n", inputs) + "\n").getBytes(StandardCharsets.UTF_8);
         pendingWrites.incrementAndGet();
         if (bytes.length > PIPE_BYTES || pendingWrites.get() > 1) {
             Daemons.start("port-stdin", () -> write(bytes));

@@ -3,6 +3,7 @@ package dev.checkedraft.conform;
 import dev.checkedraft.port.Failure;
 import dev.checkedraft.port.Pipe;
 import dev.checkedraft.port.PortException;
+import dev.checkedraft.port.PortJson;
 import dev.checkedraft.port.ShortText;
 import java.io.BufferedReader;
 import java.io.IOException;
@@ -76,7 +77,7 @@ final class Interpreter implements AutoCloseable {
             checkQuiet();
             String answer;
             try {
-                write(input);
+                write(PortJson.escapeLineEnds(input));
                 socket.setSoTimeout((int) patience.toMillis());
                 answer = answers.readLine();
             } catch (SocketTimeoutException e) {

@@ -156,12 +156,7 @@ final class VectorMaker {
             file.append("]}\n");
         }
         Map<String, String> contents = new LinkedHashMap<>();
-        files.forEach((name, text) -> contents.put(name, escapeLineEnds(text.toString())));
+        files.forEach((name, text) -> contents.put(name, PortJson.escapeLineEnds(text.toString())));
         return contents;
-    }
-
-    /** Escapes characters that JSON allows within strings, but some languages treat as the end of a line. */
-    private static String escapeLineEnds(String text) {
-        return text.replace("\u0085", "\\u0085").replace("\u2028", "\\u2028").replace("\u2029", "\\u2029");
     }
 }

@@ -20,4 +20,5 @@ class EventEmitter {
 }
 
 // The port's standard input, which never has any data here.
-const process = { stdin: { setEncoding: () => process.stdin, on: () => process.stdin } };
+const process = { stdin: null };
+const createInterface = () => new EventEmitter();
