@@ -168,7 +168,7 @@ final class CommitHints extends Hints {
             return;
         } else if (commit > announced) {
             fact(commits + ", but the leader has announced only index " + announced + " (figure 2)");
-        } else if (commit <= covered && checked < commit && reason.differsIn("log")) {
+        } else if (commit <= covered && checked < commit && reason.differsIn("log") && storedWithWrongTerm() == null) {
             boolean isSnapshot = previous == 0 && announced == covered;
             fact(commits + ", but has the leader's entries only up to index " + checked
                     + ": it has not stored those of this message"

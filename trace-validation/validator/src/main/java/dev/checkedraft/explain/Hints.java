@@ -9,6 +9,7 @@ import dev.checkedraft.replay.tlc.Entries;
 import dev.checkedraft.replay.tlc.EventValues;
 import dev.checkedraft.replay.tlc.SpecEvaluator;
 import dev.checkedraft.replay.tlc.Variables;
+import dev.checkedraft.safety.rules.Position;
 import dev.checkedraft.trace.LogSize;
 import dev.checkedraft.trace.Membership;
 import dev.checkedraft.trace.Quorums;
@@ -240,6 +241,34 @@ abstract class Hints {
     boolean losesCommitted() {
         int kept = Math.min(LogValue.commonPrefix(at("log"), after("log")), reportedPrefixOf(at("log")));
         return event.action().is(Action.HANDLE_APPEND_ENTRIES) && kept < commitIndex();
+    }
+
+    /**
+     * The first entry of the handled AppendEntries that the server stores with another term than the message's; null if
+     * there is none. An old entry that the server merely keeps does not count.
+     */
+    @Nullable
+    Position storedWithWrongTerm() {
+        if (!is(Action.HANDLE_APPEND_ENTRIES) || handled.logIndex() == ReportedMessage.UNKNOWN) {
+            return null;
+        }
+        LogChange change = state.log();
+        LogSize size = state.sizeOnly();
+        int index = reportedPrefixOf(after("log")) + 1;
+        if (index <= handled.logIndex() || index > Math.min(handled.lastIndex(), LogValue.length(after("log")))) {
+            return null;
+        }
+        long term = LogSize.UNKNOWN;
+        if (change != null
+                && index >= change.from()
+                && index - change.from() < change.entries().size()) {
+            term = change.entries().get((int) (index - change.from())).term();
+        } else if (size != null && size.length() == index) {
+            term = size.lastTerm();
+        }
+        boolean isOldEntry =
+                index <= logLength() && Entries.get(at("log"), index).term() == term;
+        return term == LogSize.UNKNOWN || isOldEntry ? null : new Position(term, index);
     }
 
     // -------------------------------------------------------------------------------------------------------- quorums

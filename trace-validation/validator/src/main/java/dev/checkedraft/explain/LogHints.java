@@ -7,6 +7,7 @@ import dev.checkedraft.core.Entry;
 import dev.checkedraft.core.LogChange;
 import dev.checkedraft.replay.tlc.Entries;
 import dev.checkedraft.replay.tlc.Variables;
+import dev.checkedraft.safety.rules.Position;
 import dev.checkedraft.trace.TraceAction;
 import java.util.List;
 import tlc2.value.impl.LogValue;
@@ -22,8 +23,11 @@ final class LogHints extends Hints {
 
     @Override
     void find() {
+        Position stored = storedWithWrongTerm();
         if (is(Action.RESTART)) {
             lostEntries();
+        } else if (stored != null) {
+            storesWrongTerm(stored);
         } else if (losesCommitted()) {
             fact(node + " removes an entry that it knows to be committed (its commitIndex is " + commitIndex()
                     + "): this loses acknowledged writes");
@@ -43,6 +47,16 @@ final class LogHints extends Hints {
             fact(node + " acknowledged its log up to index " + LogValue.length(at("stored"))
                     + ", or counted itself for it as leader: a crash may lose only later entries");
         }
+    }
+
+    private void storesWrongTerm(Position stored) {
+        boolean isSnapshot = state.sizeOnly() != null
+                && handled.logIndex() == 0
+                && handled.lastIndex() == stored.index()
+                && handled.leaderCommit() >= stored.index();
+        fact(node + " stores " + (isSnapshot ? "the snapshot" : "the entry at index " + stored.index()) + " with term "
+                + stored.term() + ", but the message says term "
+                + Entries.get(after("log"), (int) stored.index()).term());
     }
 
     private void removes() {
