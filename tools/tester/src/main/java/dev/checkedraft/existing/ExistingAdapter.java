@@ -150,7 +150,8 @@ public final class ExistingAdapter implements Adapter {
         run.checker().start(header);
         int electionQuorum = nodes.get(0).quorums(setup.nodes()).election();
         run.startRules(RuleMonitor.smallestQuorums(electionQuorum, setup.nodes()));
-        nodes.forEach(node -> run.runSideEffect(node, () -> node.beginTrace(header)));
+        boolean takesSnapshots = capabilities.with().contains(Extra.SNAPSHOTS.label());
+        nodes.forEach(node -> run.runSideEffect(node, () -> node.beginTrace(header, takesSnapshots)));
     }
 
     /** Turns off trace validation for servers that report no state, and fails if a requested feature needs it. */

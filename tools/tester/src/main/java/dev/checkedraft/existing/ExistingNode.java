@@ -125,11 +125,13 @@ final class ExistingNode extends DrivenNode {
     }
 
     /** Begins the trace, once all servers have started. */
-    void beginTrace(TraceHeader header) {
+    void beginTrace(TraceHeader header, boolean takesSnapshots) {
         context.setActiveNode(name);
         StateFields initial = queryState();
         estimate = context.hasStates() ? null : new StateEstimate(run.setup().nodes());
-        tracer = checker.isTracing() ? new StepTracer(name, header, checker, received, disk.log(), initial) : null;
+        tracer = checker.isTracing()
+                ? new StepTracer(name, header, checker, received, disk.log(), initial, takesSnapshots)
+                : null;
         handleStartEffects();
     }
 

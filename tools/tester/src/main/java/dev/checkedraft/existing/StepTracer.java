@@ -57,7 +57,8 @@ final class StepTracer {
             SpecChecker specChecker,
             ReceivedMessages received,
             List<Entry> initialLog,
-            StateFields initialState) {
+            StateFields initialState,
+            boolean takesSnapshots) {
         disk.setInitialLog(initialLog);
         this.received = received;
         this.states = new TracedStates(name, header.membership(), disk, specChecker.isStrict());
