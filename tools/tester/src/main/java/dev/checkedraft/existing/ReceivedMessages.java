@@ -5,10 +5,12 @@ import dev.checkedraft.drive.RunAborted;
 import dev.checkedraft.existing.Deeds.Deed;
 import dev.checkedraft.existing.Deeds.Handles;
 import dev.checkedraft.existing.Deeds.Sent;
+import dev.checkedraft.existing.Deeds.Written;
 import dev.checkedraft.port.PortJson;
 import dev.checkedraft.port.ProtocolException;
 import dev.checkedraft.port.ShortText;
 import dev.checkedraft.trace.ReportedMessage;
+import dev.checkedraft.trace.ReportedState;
 import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.List;
@@ -23,8 +25,45 @@ import org.checkerframework.checker.nullness.qual.Nullable;
 final class ReceivedMessages {
     private final List<Sent> received = new ArrayList<>();
 
+    /** The delivered messages that are described as snapshots. A restart keeps them, as a disk may keep their chunks. */
+    private final List<ReportedMessage> snapshots = new ArrayList<>();
+
     void add(Sent message) {
         received.add(message);
+        ReportedMessage description = message.description;
+        if (description != null && description.isSnapshot()) {
+            snapshots.add(description);
+        }
+    }
+
+    /**
+     * The snapshot that an undescribed chunk completes, judging by the chunk's effects; null if there is none. Only the
+     * last chunk describes a snapshot, but chunks may arrive in any order. The last chunk must have been delivered, so a
+     * server that installs a snapshot without it is still reported.
+     */
+    @Nullable
+    ReportedMessage completedSnapshot(List<Deed> effects, ReportedState before, ReportedState after) {
+        for (ReportedMessage snapshot : snapshots.reversed()) {
+            boolean accepts = snapshot.term() == after.currentTerm()
+                    && after.commitIndex() <= Math.max(before.commitIndex(), snapshot.lastIndex())
+                    && effects.stream().anyMatch(effect -> installsOrAcknowledges(effect, snapshot));
+            if (accepts || (effects.stream().anyMatch(effect -> rejects(effect, snapshot)) && after.equals(before))) {
+                return snapshot;
+            }
+        }
+        return null;
+    }
+
+    private static boolean installsOrAcknowledges(Deed effect, ReportedMessage snapshot) {
+        ReportedMessage response = effect instanceof Sent sent ? sent.description : null;
+        return response == null
+                ? effect instanceof Written written && written.snapshotIndex == snapshot.lastIndex()
+                : response.isResponseTo(snapshot) && response.acknowledged() == snapshot.lastIndex();
+    }
+
+    private static boolean rejects(Deed effect, ReportedMessage snapshot) {
+        ReportedMessage response = effect instanceof Sent sent ? sent.description : null;
+        return response != null && response.refuses() && response.isResponseTo(snapshot);
     }
 
     /** The description of the queued message that the server now handles; null if the adapter gave none. */

@@ -10,6 +10,7 @@ import java.util.HashMap;
 import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
+import java.util.Objects;
 import java.util.Set;
 import org.checkerframework.checker.nullness.qual.Nullable;
 
@@ -63,6 +64,30 @@ final class SimulatedDisk {
             return written.log == null || written.log.from() <= Math.max(log.size(), written.snapshotIndex) + 1;
         }
         return !(effect instanceof Deeds.Changed changed) || changed.log().from() <= log.size() + 1;
+    }
+
+    /** Whether a write would change the term or vote. A description may repeat the values of an earlier write. */
+    boolean changesTermOrVote(Written record) {
+        if (record.term == null) {
+            return false;
+        }
+        for (Written earlier : records.reversed()) {
+            if (earlier.term != null) {
+                return !Objects.equals(earlier.term, record.term) || !Objects.equals(earlier.vote, record.vote);
+            }
+        }
+        return true;
+    }
+
+    /** Whether a write would change the log. A snapshot of the log does not, nor do entries that the log ends with. */
+    boolean changesLog(Written record) {
+        if (record.snapshotIndex > 0 && !isSnapshotOfLog(record)) {
+            return true;
+        }
+        LogChange change = record.log;
+        return change != null
+                && (change.from() - 1 + change.entries().size() != log.size()
+                        || !change.entries().equals(log.subList((int) change.from() - 1, log.size())));
     }
 
     /** Applies a write, an fsync or an in-memory log change. Ignores other effects. */
@@ -139,13 +164,20 @@ final class SimulatedDisk {
         return unsynced.isEmpty();
     }
 
-    /** Loses all records that are not durable. */
-    void crash() {
+    /** Loses all records that are not durable. Returns the length of the log prefix that survives. */
+    int crash() {
+        List<Entry> before = List.copyOf(log);
         records.retainAll(durable);
         unsynced.clear();
         log.clear();
         log.addAll(initialLog);
         snapshotEnd = 0;
         records.forEach(this::applyToLog);
+        int surviving = Math.min(before.size(), log.size());
+        while (surviving > 0
+                && before.get(surviving - 1).term() != log.get(surviving - 1).term()) {
+            surviving--;
+        }
+        return surviving;
     }
 }

@@ -58,7 +58,7 @@ final class StepEvents {
     }
 
     /** Traces a restart. {@code lastState} is the last state that the server reported before its crash. */
-    void restarted(StateFields lastState, StateFields after) {
+    void restarted(StateFields lastState, StateFields after, StoredCommits stored) {
         emitter.log(disk.log());
         emitter.flushed();
         boolean resumesAsLeader = ReportedState.of(after).leads()
@@ -67,7 +67,7 @@ final class StepEvents {
         if (resumesAsLeader) {
             states.resumed(tracedCommitIndex());
         } else {
-            states.restarted(after, tracedCommitIndex());
+            states.restarted(after, tracedCommitIndex(), stored);
         }
         StateFields traced = states.normalize(lastState, after, null);
         if (resumesAsLeader) {
@@ -281,8 +281,8 @@ final class StepEvents {
 
     /** Detects stale reads after a restart has lowered the commit index, which the trace does not show. */
     private void checkNotStaleAfterRestart(Told read, StateFields lastState) {
-        long forgotten = states.forgottenCommits(lastState);
-        if (forgotten > 0 && read.event().answersRead()) {
+        if (read.event().answersRead() && states.readMissesForgottenCommits(lastState)) {
+            long forgotten = states.forgottenCommits(lastState);
             long commit = ReportedState.of(lastState).commitIndex();
             throw specChecker.staleRead(
                     read.event(),
@@ -303,6 +303,14 @@ final class StepEvents {
             if (disk.isDurable(written)) {
                 traceWrite(written);
                 emitter.flushed();
+                // The event leaves the commit index open, and the spec lets it cover an installed snapshot.
+                long installed = Math.min(
+                        written.snapshotIndex, ReportedState.of(step.after()).commitIndex());
+                if (installed > tracedCommitIndex()
+                        && step.input() != null
+                        && step.input().isSnapshot()) {
+                    lastTraced = lastTraced.without("commitIndex").commitIndex(installed);
+                }
             }
         }
     }

@@ -2,6 +2,7 @@ package dev.checkedraft.existing;
 
 import dev.checkedraft.core.Entry;
 import dev.checkedraft.core.LogChange;
+import dev.checkedraft.existing.Deeds.Applied;
 import dev.checkedraft.existing.Deeds.Deed;
 import dev.checkedraft.existing.Deeds.Sent;
 import dev.checkedraft.existing.Deeds.Synced;
@@ -66,8 +67,8 @@ record StepSplitter(SimulatedDisk disk, boolean isStrict, boolean votersWaitForC
 
     /**
      * Splits a leader's effects before each configuration entry that it appends. Each intermediate state gets the lowest commit
-     * index that covers the {@code leaderCommit} of the messages sent so far, and that permits the change. The index is raised to
-     * permit a change only as far as the leader's final commit index.
+     * index that covers the applied entries and the {@code leaderCommit} of the messages sent so far, and that permits the
+     * change. The index is raised to permit a change only as far as the leader's final commit index.
      */
     private List<Part> splitAtMembershipChanges(StateFields lastState, Part whole) {
         List<Deed> effects = whole.effects();
@@ -94,6 +95,9 @@ record StepSplitter(SimulatedDisk disk, boolean isStrict, boolean votersWaitForC
                         break; // a leader may send the change before it writes it
                     }
                     commit = Math.max(commit, message == null ? 0 : message.leaderCommit());
+                    if (effects.get(end) instanceof Applied applied && applied.index() <= log.size()) {
+                        commit = Math.max(commit, Math.min(finalCommit, applied.index()));
+                    }
                 }
                 if (end > start || commit > previousCommit) {
                     StateFields between =

@@ -35,6 +35,7 @@ final class StepTracer {
     /** Whether steps are checked against Raft.tla instead of the more permissive AnyRaft.tla. */
     private final boolean isStrict;
 
+    private final StoredCommits storedCommits = new StoredCommits(disk);
     private final TracedStates states;
     private final StepSplitter splitter;
     private final ReceivedMessages received;
@@ -61,7 +62,7 @@ final class StepTracer {
             boolean takesSnapshots) {
         disk.setInitialLog(initialLog);
         this.received = received;
-        this.states = new TracedStates(name, header.membership(), disk, specChecker.isStrict());
+        this.states = new TracedStates(name, header.membership(), disk, specChecker.isStrict(), takesSnapshots);
         this.splitter = new StepSplitter(disk, specChecker.isStrict(), states.votersWaitForCommit);
         this.events = new StepEvents(name, header, specChecker, disk, states, initialState);
         this.isStrict = specChecker.isStrict();
@@ -69,7 +70,7 @@ final class StepTracer {
     }
 
     void restarted(StateFields after) {
-        events.restarted(lastState, after);
+        events.restarted(lastState, after, storedCommits);
         lastState = after;
     }
 
@@ -91,6 +92,10 @@ final class StepTracer {
             } else if (effect instanceof Stepped || effect instanceof Handles) {
                 StateFields stepState = effect instanceof Stepped stepped ? stepped.state() : lastState;
                 List<Deed> stepEffects = effects.subList(stepStart, k);
+                if (handled == null && handlesNonSpecMessage) {
+                    handled = received.completedSnapshot(
+                            stepEffects, ReportedState.of(lastState), ReportedState.of(stepState));
+                }
                 List<Deed> rest = effects.subList(k, effects.size());
                 continuesLater = rest.stream().anyMatch(Written.class::isInstance) || respondsAfterOtherMessage(rest);
                 // If the server only steps down here and responds in the next step, the message belongs to that next
@@ -161,7 +166,7 @@ final class StepTracer {
 
     /** Buffers a complete step, and traces all steps that have become durable or visible. */
     private void bufferStep(List<Deed> effects, StateFields after, @Nullable ReportedMessage input) {
-        applyToDisk(effects);
+        applyToDisk(effects, after);
         List<Deed> ownEffects = reassignLateMessages(effects, after);
         Step.Outcome outcome = classify(ownEffects, after, input);
         boolean hasVisibleEffect = effects.stream().anyMatch(StepTracer::isVisible);
@@ -172,6 +177,7 @@ final class StepTracer {
             events.traceWithoutChange(ownEffects, input);
             return;
         }
+        states.noteInstalled(effects, after, input);
         untraced.add(new Step(ownEffects, states.normalize(lastState, after, input), input, outcome));
         lastState = after;
         if (hasVisibleEffect) {
@@ -237,7 +243,7 @@ final class StepTracer {
             return false;
         }
         boolean keepsState = after.map().equals(lastState.map())
-                && ReportedState.of(after).commitIndex() == events.tracedCommitIndex();
+                && ReportedState.of(after).commitIndex() + states.forgottenCommits(after) == events.tracedCommitIndex();
         boolean hasNoNewerInput = input == null || input.term() <= events.tracedTerm();
         return keepsState
                 && hasNoNewerInput
@@ -260,11 +266,14 @@ final class StepTracer {
                         && (sent.description == null || events.fitsTracedTermAndVote(sent.description)));
     }
 
-    private void applyToDisk(List<Deed> effects) {
+    /** Performs the writes and fsyncs among the effects of a step that ends in {@code after}. */
+    private void applyToDisk(List<Deed> effects, StateFields after) {
         for (Deed effect : effects) {
             if (!disk.leavesNoGap(effect)) {
                 throw RunAborted.misbehaved("wrote log entries after a gap: its log has only "
                         + disk.log().size() + " entries");
+            } else if (effect instanceof Written written) {
+                storedCommits.beforeWrite(written, ReportedState.of(after).commitIndex());
             }
             disk.apply(effect);
         }
@@ -358,7 +367,8 @@ final class StepTracer {
     /** Traces what survives a crash within {@code part}, from both that part and the steps buffered before it. */
     private void traceInterruptedPart(StepSplitter.Part part, int completedEffects, int survivingWrites) {
         List<Deed> effects = part.effects();
-        applyToDisk(effects.subList(0, completedEffects));
+        applyToDisk(effects.subList(0, completedEffects), part.after());
+        states.noteInstalled(effects, part.after(), part.input());
         StateFields tracedAfter = states.normalize(lastState, part.after(), part.input());
         disk.syncOldest(survivingWrites);
         List<Deed> completed = reassignLateMessages(effects.subList(0, completedEffects), part.after());
@@ -372,23 +382,40 @@ final class StepTracer {
             traceAllSteps();
         }
         List<Deed> lastEffects = new ArrayList<>(completed);
-        lastEffects.addAll(effects.subList(completedEffects, effects.size()));
+        List<Deed> prevented = effects.subList(completedEffects, effects.size());
+        lastEffects.addAll(prevented);
         untraced.add(new Step(lastEffects, tracedAfter, part.input(), Step.Outcome.CHANGED));
         // If a message or a durable commit index has exposed the last step, all steps survive the crash. Otherwise,
         // only the steps up to the last durable write do.
         while (!untraced.isEmpty() && (isRevealed || hasUntracedDurableWrite())) {
             Step step = untraced.remove();
             boolean isLast = untraced.isEmpty();
+            List<Deed> performed = isLast ? completed : step.effects();
+            List<Deed> preventedWrites =
+                    isLast ? prevented.stream().filter(Step::isWriteOrLogChange).toList() : List.of();
+            applyToDisk(preventedWrites, step.after()); // to the spec, they are unsynced writes that the crash loses
             List<Written> writes = step.writes();
             boolean isDurable = writes.stream().allMatch(disk::isDurable);
             if ((isRevealed && isLast) || isDurable || hasUntracedDurableWrite()) {
-                events.trace(step, isLast ? completed.size() : step.effects().size(), isDurable && !writes.isEmpty());
-                events.traceReads(isLast ? completed : step.effects(), lastState);
+                events.trace(step, performed.size(), isDurable && !writes.isEmpty());
+            } else if (mayHaveStoredCommit(step)) {
+                // Omit the messages that were never sent, so that a placeholder stands in for the response.
+                List<Deed> inMemory = Stream.concat(performed.stream(), preventedWrites.stream())
+                        .toList();
+                events.trace(new Step(inMemory, step.after(), step.input(), step.outcome()), performed.size(), false);
             } else {
                 events.traceDurableWrites(step);
                 break;
             }
+            events.traceReads(performed, lastState);
         }
+    }
+
+    /** Whether an interrupted step raises the commit index, and a snapshot or durable state machine may have kept it. */
+    private boolean mayHaveStoredCommit(Step step) {
+        return !isStrict
+                && ReportedState.of(step.after()).commitIndex() > events.tracedCommitIndex()
+                && storedCommits.mayHaveStoredCommit(step);
     }
 
     /** Whether an effect proves that its whole step happened: a described message, or a higher durable commit index. */
@@ -418,7 +445,7 @@ final class StepTracer {
             events.traceDurableWrites(untraced.element());
         }
         events.crash();
-        disk.crash();
+        storedCommits.crashed(disk.crash());
         handlesNonSpecMessage = false;
         untraced.clear();
     }

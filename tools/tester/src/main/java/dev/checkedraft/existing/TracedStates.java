@@ -2,6 +2,8 @@ package dev.checkedraft.existing;
 
 import dev.checkedraft.core.Entry;
 import dev.checkedraft.core.Voters;
+import dev.checkedraft.existing.Deeds.Deed;
+import dev.checkedraft.existing.Deeds.Written;
 import dev.checkedraft.trace.Membership;
 import dev.checkedraft.trace.ReportedMessage;
 import dev.checkedraft.trace.ReportedState;
@@ -27,11 +29,24 @@ final class TracedStates {
     /** Whether steps are checked against Raft.tla instead of the more permissive AnyRaft.tla. */
     private final boolean isStrict;
 
+    /** Whether the implementation lists the feature "snapshots". It may then take them in any run. */
+    private final boolean takesSnapshots;
+
     /**
-     * A lower bound on the traced commit index since the last restart: the index of the persisted configuration, or the
-     * previous commit index if the server resumed as leader.
+     * A lower bound on the traced commit index: the index of the configuration that the server restarted with, {@link
+     * #restored}, or the previous commit index if the server resumed as leader.
      */
     private long minCommitIndex = 0;
+
+    /**
+     * The index up to which the server may have restored its state machine, at its last restart or from a leader's
+     * snapshot. In the paper, neither raises the commit index. The server still knows these entries to be committed, so it
+     * may send or acknowledge them as a snapshot.
+     */
+    private long restored = 0;
+
+    /** The part of {@link #restored} for which a write gives evidence, by its description or its lack of one. */
+    private long restoredFromOwnRecord = 0;
 
     /** A server's term, and the server in its votedFor. */
     private record Vote(long term, String server) {}
@@ -42,8 +57,14 @@ final class TracedStates {
      */
     private final Set<Vote> unrequestedVotes = new HashSet<>();
 
-    TracedStates(String name, @Nullable Membership membership, SimulatedDisk disk, boolean isStrict) {
+    TracedStates(
+            String name,
+            @Nullable Membership membership,
+            SimulatedDisk disk,
+            boolean isStrict,
+            boolean takesSnapshots) {
         this.isStrict = isStrict;
+        this.takesSnapshots = takesSnapshots;
         this.name = name;
         this.disk = disk;
         initialVoters = membership == null ? null : membership.voters();
@@ -51,14 +72,18 @@ final class TracedStates {
     }
 
     /** Records a restart in this state. {@code committed} is the server's commit index before its crash. */
-    void restarted(StateFields state, long committed) {
+    void restarted(StateFields state, long committed, StoredCommits stored) {
+        long mayRemember = isStrict ? 0 : committed; // Raft.tla restarts with commit index 0
+        boolean mayHideSnapshot = takesSnapshots && ReportedState.of(state).commitIndex() == 0;
+        restoredFromOwnRecord = Math.min(mayRemember, stored.inOwnRecord());
+        restored = mayHideSnapshot ? Math.min(mayRemember, stored.inAnyRecord()) : restoredFromOwnRecord;
         Voters voters = votersWaitForCommit ? ReportedState.of(state).voters() : null;
         List<Entry> log = disk.log();
         int index = voters == null ? 0 : (int) Math.min(committed, log.size());
         while (index > 0 && !Objects.equals(voters, log.get(index - 1).voters())) {
             index--;
         }
-        minCommitIndex = index;
+        minCommitIndex = Math.max(index, restored);
     }
 
     /** Records that the server resumes as leader after a restart, with this commit index. */
@@ -66,9 +91,39 @@ final class TracedStates {
         minCommitIndex = committed;
     }
 
+    /** Records the snapshot that a step installs, if it does. Call it before normalizing the step's state. */
+    void noteInstalled(List<Deed> effects, StateFields after, @Nullable ReportedMessage input) {
+        if (isStrict
+                || input == null
+                || !input.isSnapshot()
+                || input.term() != ReportedState.of(after).currentTerm()) {
+            return;
+        }
+        long index = input.lastIndex();
+        for (Deed effect : effects) {
+            if (effect instanceof Written written
+                    && written.snapshotIndex == index
+                    && written.snapshotTerm == input.lastTerm()) {
+                restoredFromOwnRecord = Math.max(restoredFromOwnRecord, index);
+                restored = Math.max(restored, index);
+                minCommitIndex = Math.max(minCommitIndex, index);
+            }
+        }
+    }
+
     /** How far the trace's commit index is ahead of the reported one, which a restart may reset; 0 if it is not. */
     long forgottenCommits(StateFields reported) {
         return Math.max(0, minCommitIndex - ReportedState.of(reported).commitIndex());
+    }
+
+    /**
+     * Whether a read in this state misses entries that the trace shows as committed, because a restart has lost them. A
+     * follower may serve a read from the state machine that it has restored. A leader normally commits in its term first,
+     * so it needs evidence of such a state machine.
+     */
+    boolean readMissesForgottenCommits(StateFields reported) {
+        long mayHaveApplied = ReportedState.of(reported).leads() ? restoredFromOwnRecord : restored;
+        return forgottenCommits(reported) > 0 && mayHaveApplied < minCommitIndex;
     }
 
     boolean isUnrequested(long term, @Nullable String vote) {

@@ -104,8 +104,7 @@ class ProtocolFeaturesTest {
         String schedule = "nodes 3\n" + ELECTION + "propose n1 x\n" + replication("n2", 1)
                 + "deliver n1 n2 AppendEntries 2 crash-after-deeds 2\nrestart n2\n";
         run(schedule, () -> new StoresCommitIndex(true)).mustConform();
-        ConformReport undescribed = run(schedule, () -> new StoresCommitIndex(false));
-        assertTrue(undescribed.text().contains("Restart: commitIndex"), undescribed::text);
+        run(schedule, () -> new StoresCommitIndex(false)).mustConform();
     }
 
     private record Chunk(String from, boolean isLast) {}
