@@ -16,6 +16,7 @@ import dev.checkedraft.trace.StateFields;
 import dev.checkedraft.trace.TraceAction;
 import dev.checkedraft.trace.TraceEvent;
 import dev.checkedraft.trace.TraceHeader;
+import java.util.HashMap;
 import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
@@ -41,6 +42,12 @@ final class StepEvents {
     private @Nullable ReportedMessage interruptedInput = null;
 
     private final Set<ReportedMessage> tracedResponses = new HashSet<>();
+
+    /** A server that sends AppendEntries, and the receiver's term after handling one. */
+    private record Sender(String name, long term) {}
+
+    /** For each sender, the highest index that a late response to its traced requests could acknowledge. */
+    private final Map<Sender, Long> acknowledgeable = new HashMap<>();
 
     StepEvents(
             String name,
@@ -151,6 +158,11 @@ final class StepEvents {
             specChecker.markPlaceholders(firstEvent);
         }
         lastTraced = step.after();
+        ReportedMessage input = step.input();
+        if (input != null && input.isFromLeader()) {
+            long highest = Math.max(input.lastIndex(), tracedCommitIndex());
+            acknowledgeable.merge(new Sender(input.from(), tracedTerm()), highest, Math::max);
+        }
     }
 
     /** Traces a step that only sends messages, in the state after the last traced step. */
@@ -252,6 +264,7 @@ final class StepEvents {
                 && !specChecker.isStrict()
                 && (!disk.isSynced() || step.effects().stream().anyMatch(Step::isWriteOrLogChange))
                 && !step.hasResponse()
+                && !answersWithWrongTerm(step)
                 && ReportedState.of(step.after()).follows()
                 && input.term() == ReportedState.of(step.after()).currentTerm()) {
             // In the spec, a follower that only removes conflicting entries rejects the message.
@@ -262,6 +275,18 @@ final class StepEvents {
             return true;
         }
         return false;
+    }
+
+    /**
+     * Whether a step responds to its input with an older term than its own, and no earlier request explains that response.
+     * The response then belongs in the step's event. As a late response, it would be checked before the step, and a report
+     * would show the state from before the step as the server's reaction to the input.
+     */
+    private boolean answersWithWrongTerm(Step step) {
+        ReportedMessage answer = step.answer();
+        return answer != null
+                && answer.term() < ReportedState.of(step.after()).currentTerm()
+                && answer.acknowledged() > acknowledgeable.getOrDefault(new Sender(answer.to(), answer.term()), -1L);
     }
 
     /** Traces read events. They change no state, so they come after the step. */
