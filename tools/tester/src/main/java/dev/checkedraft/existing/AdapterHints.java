@@ -14,6 +14,7 @@ import dev.checkedraft.validate.ServerView;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.function.Predicate;
+import java.util.stream.Stream;
 import org.checkerframework.checker.nullness.qual.Nullable;
 
 /**
@@ -26,15 +27,20 @@ record AdapterHints(SpecChecker checker, TraceEvent event, Explanation explanati
     private static final String QUEUED_MESSAGES_HINT = PREFIX
             + "if the server queues messages before handling them, report {\"handles\":X} before the effects of each";
 
-    /** The hints for a divergence at the checker's last event. */
-    static Advice advise(SpecChecker checker, Divergence divergence, Explanation explanation) {
+    /** The hints for a divergence at the checker's last event, and the nodes' notes on their traced states. */
+    static Advice advise(
+            SpecChecker checker, Divergence divergence, Explanation explanation, List<ExistingNode> nodes) {
+        List<String> notes = nodes.stream().flatMap(ExistingNode::traceNotes).toList();
         AdapterHints advisor = new AdapterHints(checker, divergence.event(), explanation);
         if (!advisor.changesLogAtStart()) {
-            return new Advice(null, List.of(), advisor.hints());
+            return new Advice(
+                    null,
+                    List.of(),
+                    Stream.concat(advisor.hints().stream(), notes.stream()).toList());
         }
         String likelyCause = "likely: " + divergence.event().node()
                 + " changes the log on disk while it starts, before any message has arrived";
-        return new Advice(null, List.of(likelyCause), List.of());
+        return new Advice(null, List.of(likelyCause), notes);
     }
 
     private boolean differsIn(String field) {

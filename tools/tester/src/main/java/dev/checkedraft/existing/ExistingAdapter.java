@@ -132,11 +132,12 @@ public final class ExistingAdapter implements Adapter {
             processes.forEach(DrivenProcess::kill);
         }
         run.context().count(Count.ADAPTER_RUNS);
-        run.checker()
-                .setAdvisor((divergence, explanation) -> AdapterHints.advise(run.checker(), divergence, explanation));
         run.checker().continueAfterDivergences();
         AtomicInteger readCount = new AtomicInteger();
         List<ExistingNode> nodes = new ArrayList<>();
+        run.checker()
+                .setAdvisor((divergence, explanation) ->
+                        AdapterHints.advise(run.checker(), divergence, explanation, nodes));
         for (int number = 1; number <= setup.nodes(); number++) {
             ExistingNode node = new ExistingNode(run, number, servers, readCount);
             nodes.add(node);

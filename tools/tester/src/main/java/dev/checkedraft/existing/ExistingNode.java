@@ -53,6 +53,7 @@ import java.util.concurrent.atomic.AtomicInteger;
 import java.util.function.Consumer;
 import java.util.function.IntFunction;
 import java.util.function.Supplier;
+import java.util.stream.Stream;
 import org.checkerframework.checker.nullness.qual.Nullable;
 
 /** Drives one server of an existing implementation: starts it, crashes it and dispatches inputs to it. */
@@ -490,6 +491,12 @@ final class ExistingNode extends DrivenNode {
             throw new IllegalStateException(name + " is down");
         }
         return server;
+    }
+
+    /** The lines that a report needs if the trace shows the server in another state than it reported. */
+    Stream<String> traceNotes() {
+        String note = tracer == null ? null : tracer.commitIndexNote();
+        return note == null ? Stream.empty() : Stream.of(note);
     }
 
     Set<String> reportedFields() {

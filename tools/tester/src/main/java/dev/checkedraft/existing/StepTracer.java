@@ -152,6 +152,12 @@ final class StepTracer {
                 && term > Math.max(request.term(), ReportedState.of(lastState).currentTerm());
     }
 
+    /** Explains the server's commit index in the trace if that is higher than the reported one; otherwise null. */
+    @Nullable
+    String commitIndexNote() {
+        return states.commitIndexNote(events.tracedCommitIndex());
+    }
+
     void onReceive(Sent message) {
         handlesNonSpecMessage = message.description == null;
     }

@@ -48,6 +48,9 @@ final class TracedStates {
     /** The part of {@link #restored} for which a write gives evidence, by its description or its lack of one. */
     private long restoredFromOwnRecord = 0;
 
+    /** The last value that has replaced a lower reported commit index since the last restart; 0 if there is none. */
+    private long substituteCommitIndex = 0;
+
     /** A server's term, and the server in its votedFor. */
     private record Vote(long term, String server) {}
 
@@ -84,6 +87,7 @@ final class TracedStates {
             index--;
         }
         minCommitIndex = Math.max(index, restored);
+        substituteCommitIndex = 0;
     }
 
     /** Records that the server resumes as leader after a restart, with this commit index. */
@@ -126,6 +130,15 @@ final class TracedStates {
         return forgottenCommits(reported) > 0 && mayHaveApplied < minCommitIndex;
     }
 
+    /** Explains a traced commit index that the server has not reported, for a report that shows it; otherwise null. */
+    @Nullable
+    String commitIndexNote(long traced) {
+        return substituteCommitIndex == 0 || traced > substituteCommitIndex
+                ? null
+                : "note: " + name + " has reported a commitIndex below " + substituteCommitIndex
+                        + ". The trace keeps that index, which " + name + " knew before its restart or from a snapshot";
+    }
+
     boolean isUnrequested(long term, @Nullable String vote) {
         return vote != null && unrequestedVotes.contains(new Vote(term, vote));
     }
@@ -165,6 +178,7 @@ final class TracedStates {
         }
         if (forgottenCommits(reported) > 0) {
             state = state.without("commitIndex").commitIndex(minCommitIndex);
+            substituteCommitIndex = minCommitIndex;
         }
         if (initialVoters == null) {
             return state.without(TraceEvent.VOTERS);

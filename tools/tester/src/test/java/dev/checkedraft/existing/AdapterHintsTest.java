@@ -15,6 +15,7 @@ import dev.checkedraft.trace.TraceReader;
 import dev.checkedraft.words.CaseFile;
 import java.io.ByteArrayInputStream;
 import java.io.IOException;
+import java.util.List;
 import java.util.stream.Collectors;
 import org.junit.jupiter.api.Test;
 
@@ -43,7 +44,7 @@ class AdapterHintsTest {
         byte[] bytes = trace.replace('\'', '"').getBytes(UTF_8);
         try (TraceReader reader = TraceReader.open(new ByteArrayInputStream(bytes), "t", TraceLimits.DEFAULT)) {
             checker.start(reader.header());
-            checker.setAdvisor((divergence, why) -> AdapterHints.advise(checker, divergence, why));
+            checker.setAdvisor((divergence, why) -> AdapterHints.advise(checker, divergence, why, List.of()));
             for (TraceEvent event = reader.next(); event != null; event = reader.next()) {
                 checker.accept(event);
             }

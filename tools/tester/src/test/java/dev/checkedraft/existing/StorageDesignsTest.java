@@ -67,11 +67,12 @@ class StorageDesignsTest {
         return run(schedule, () -> new ReadingServer(Set.of(designs))).mustConform();
     }
 
-    private static void assertFinding(String name, String schedule, Supplier<RaftServer> servers) {
+    private static ConformReport assertFinding(String name, String schedule, Supplier<RaftServer> servers) {
         ConformReport report = run(schedule, servers);
         List<String> names =
                 report.findings().stream().map(ConformReport.Finding::name).toList();
         assertTrue(names.contains(name), () -> names + "\n" + report);
+        return report;
     }
 
     private static long count(ConformReport report, TraceAction action) {
@@ -110,15 +111,18 @@ class StorageDesignsTest {
     void restartedLeaderMustNotSendASnapshotOfUncommittedEntries() {
         String schedule = COMMITTED + "propose n1 y\ncompact n1\n" + REELECTED + replicate("n3") + SENDS_SNAPSHOT;
         assertSendsSnapshot(schedule);
-        assertFinding("SendAppendEntries: not allowed", schedule, () -> new ReadingServer(Set.of()) {
-            @Override
-            void send(Transfer transfer) {
-                InstallSnapshot m = transfer.message();
-                Snapshot longer = new Snapshot(3, 1, m.snapshot().voters());
-                super.send(
-                        new Transfer(new InstallSnapshot(m.term(), m.from(), m.to(), longer, 0), transfer.machine()));
-            }
-        });
+        ConformReport report =
+                assertFinding("SendAppendEntries: not allowed", schedule, () -> new ReadingServer(Set.of()) {
+                    @Override
+                    void send(Transfer transfer) {
+                        InstallSnapshot m = transfer.message();
+                        Snapshot longer = new Snapshot(3, 1, m.snapshot().voters());
+                        super.send(new Transfer(
+                                new InstallSnapshot(m.term(), m.from(), m.to(), longer, 0), transfer.machine()));
+                    }
+                });
+        // The report shows n1 with commit index 2, so it must say that n1 has reported less.
+        assertTrue(report.details().stream().anyMatch(line -> line.startsWith("note: n1 ")), report::toString);
     }
 
     /** n2 restarts with commit index 0, and gets read index 2 for a read. */
