@@ -76,18 +76,33 @@ final class TracedStates {
 
     /** Records a restart in this state. {@code committed} is the server's commit index before its crash. */
     void restarted(StateFields state, long committed, StoredCommits stored) {
-        long mayRemember = isStrict ? 0 : committed; // Raft.tla restarts with commit index 0
-        boolean mayHideSnapshot = takesSnapshots && ReportedState.of(state).commitIndex() == 0;
-        restoredFromOwnRecord = Math.min(mayRemember, stored.inOwnRecord());
-        restored = mayHideSnapshot ? Math.min(mayRemember, stored.inAnyRecord()) : restoredFromOwnRecord;
         Voters voters = votersWaitForCommit ? ReportedState.of(state).voters() : null;
         List<Entry> log = disk.log();
         int index = voters == null ? 0 : (int) Math.min(committed, log.size());
         while (index > 0 && !Objects.equals(voters, log.get(index - 1).voters())) {
             index--;
         }
+        long mayRemember = isStrict ? 0 : committed; // Raft.tla restarts with commit index 0
+        restoredFromOwnRecord = Math.min(mayRemember, stored.inOwnRecord());
+        restored = restoredFromOwnRecord;
+        if (takesSnapshots && ReportedState.of(state).commitIndex() == 0) {
+            long inSharedRecord = Math.min(mayRemember, stored.inAnyRecord());
+            // A snapshot includes its configuration, so it ends before any change that the server has yet to apply.
+            restored = Math.max(
+                    restored,
+                    voters == null ? inSharedRecord : Math.min(inSharedRecord, lastIndexBeforeChange(log, index)));
+        }
         minCommitIndex = Math.max(index, restored);
         substituteCommitIndex = 0;
+    }
+
+    /** The last index before the first configuration entry after index {@code after}, or else the log's last index. */
+    private static int lastIndexBeforeChange(List<Entry> log, int after) {
+        int last = after;
+        while (last < log.size() && log.get(last).voters() == null) {
+            last++;
+        }
+        return last;
     }
 
     /** Records that the server resumes as leader after a restart, with this commit index. */

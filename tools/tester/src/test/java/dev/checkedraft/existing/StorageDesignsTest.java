@@ -122,7 +122,11 @@ class StorageDesignsTest {
                     }
                 });
         // The report shows n1 with commit index 2, so it must say that n1 has reported less.
-        assertTrue(report.details().stream().anyMatch(line -> line.startsWith("note: n1 ")), report::toString);
+        assertTrue(
+                report.findings().stream()
+                        .flatMap(finding -> finding.details().stream())
+                        .anyMatch(line -> line.startsWith("note: n1 ")),
+                report::toString);
     }
 
     /** n2 restarts with commit index 0, and gets read index 2 for a read. */
