@@ -250,7 +250,7 @@ class StorageDesignsTest {
 
     // Random runs -----------------------------------------------------------------------------------------------------
 
-    @Tag("long") // about a minute
+    @Tag("long") // 900 runs
     @Test
     void designsConformInRandomRuns() {
         for (Set<Design> designs :
