@@ -319,11 +319,12 @@ final class StepEvents {
     /** Begins a step that a crash interrupts, and traces those of its writes that survive. */
     void traceDurableWrites(Step step) {
         List<Written> writes = step.writes();
-        interruptedInput = step.input();
+        ReportedMessage input = step.input();
+        interruptedInput = input;
         if (writes.stream().anyMatch(written -> written.term != null && disk.isDurable(written))) {
             traceSkippedTerms(step);
         }
-        begin(step.input());
+        begin(input);
         for (Written written : writes) {
             if (disk.isDurable(written)) {
                 traceWrite(written);
@@ -331,9 +332,7 @@ final class StepEvents {
                 // The event leaves the commit index open, and the spec lets it cover an installed snapshot.
                 long installed = Math.min(
                         written.snapshotIndex, ReportedState.of(step.after()).commitIndex());
-                if (installed > tracedCommitIndex()
-                        && step.input() != null
-                        && step.input().isSnapshot()) {
+                if (installed > tracedCommitIndex() && input != null && input.isSnapshot()) {
                     lastTraced = lastTraced.without("commitIndex").commitIndex(installed);
                 }
             }

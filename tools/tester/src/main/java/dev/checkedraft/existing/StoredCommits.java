@@ -6,7 +6,6 @@ import dev.checkedraft.trace.ReportedState;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
-import java.util.Objects;
 
 /**
  * Tracks how many committed entries a server's disk may hold in a snapshot or a durable state machine. An adapter need
@@ -43,7 +42,11 @@ final class StoredCommits {
     }
 
     private Change changeOf(Written written) {
-        return Objects.requireNonNull(changes.get(written));
+        Change change = changes.get(written);
+        if (change == null) {
+            throw new IllegalStateException("a step has a write that the disk has not performed");
+        }
+        return change;
     }
 
     /**
