@@ -231,7 +231,7 @@ final class ServiceServer implements RaftServer {
                         .currentTerm(node.currentTerm())
                         .role(node.role())
                         .commitIndex(
-                                Math.max(node.commitIndex(), node.snapshot().index()))
+                                node.commitIndex())
                         .votedFor(node.votedFor())
                         .voters(node.voters())
                 : new StateFields();
