@@ -7,6 +7,8 @@ import dev.checkedraft.conform.generate.PathSteps;
 import dev.checkedraft.conform.generate.RandomRun;
 import dev.checkedraft.drive.Adapter;
 import dev.checkedraft.drive.RunResult;
+import dev.checkedraft.drive.transcript.Playback;
+import dev.checkedraft.drive.transcript.Recorder;
 import dev.checkedraft.existing.ExistingAdapter;
 import dev.checkedraft.existing.RaftServer;
 import dev.checkedraft.port.AdapterNotes;
@@ -124,6 +126,8 @@ public final class Conformance {
      * message that was never sent, is skipped and counted in the report's details. The result is undecided if that
      * decision is {@linkplain Schedule#required required}. A replay also passes if nothing happens in it, so assert the
      * outcome, such as {@code totals().applied()}.
+     *
+     * <p>A {@linkplain Schedule#findings saved failure} passes only if a short search from it does not find its bug either.
      *
      * <p>The replay enables the optional features of both the options and the schedule's {@code with} line.
      */
@@ -415,7 +419,7 @@ public final class Conformance {
     }
 
     /** Replays a schedule in new processes. The result is undecided if a required decision does not apply. Without a
-     * {@code require} line, that is any delivery or request. */
+     * {@code require} line, that is any delivery or request. A {@linkplain Schedule#findings saved failure} passes only if a short search from it does not find its bug either. */
     public ConformReport replay(Schedule schedule) throws InterruptedException {
         return withProtocolDetection(test -> test.runReplay(schedule, true));
     }
@@ -436,27 +440,12 @@ public final class Conformance {
             ScheduleReplay replay = new ScheduleReplay(schedule, isThorough, firstCluster);
             runTotals.count(replay.result(), replay.result().failure() == null);
             replay.repeat(repeatCluster);
-            RunResult result = replay.result();
-            FailureLog log = new FailureLog(options);
-            log.add(FailedRun.UNNUMBERED, result);
-            if (!reports.fails(log.findings())) {
-                log.add(FailedRun.UNNUMBERED, result.with(replay.incomplete()));
+            ReplayJudge judge = new ReplayJudge(schedule, replay, repeatCluster, reports, eventListener);
+            if (searchesAfterReplay) {
+                judge.searchForViolation();
             }
-            // Each finding is shown with the whole schedule.
-            List<FailedRun> findings = log.findings().stream()
-                    .map(failed -> new FailedRun(FailedRun.UNNUMBERED, failed.failure(), result, replay.notes()))
-                    .toList();
-            if (searchesAfterReplay && !findings.isEmpty()) {
-                findings = withUnacceptedViolation(
-                        new Investigation(repeatCluster, eventListener).searchFrom(findings), repeatCluster);
-            }
-            return reports.build(
-                            findings,
-                            null,
-                            null,
-                            summary -> reports.replayed(schedule, result, replay.notes(), summary))
-                    .withDetails(replay.skippedLines())
-                    .withDetails(log.knownFindingLines());
+            judge.searchForSavedFailure(launcher instanceof Playback || launcher instanceof Recorder);
+            return judge.report();
         }
     }
 
@@ -478,23 +467,9 @@ public final class Conformance {
         if (!findings.isEmpty()) {
             Investigation started = new Investigation(cluster, eventListener);
             investigation = started;
-            findings = withUnacceptedViolation(started.investigate(findings, reports::headline), cluster);
+            findings = started.withUnacceptedViolation(started.investigate(findings, reports::headline));
         }
         return reports.build(findings, failures.statisticalFinding(), check, passed)
                 .withDetails(failures.summaryLines());
-    }
-
-    /** If all findings are accepted, prepends the worst unaccepted one that the cluster saw in any other run. */
-    private List<FailedRun> withUnacceptedViolation(List<FailedRun> findings, TestCluster cluster) {
-        List<FailedRun> all = new ArrayList<>(findings);
-        if (!reports.fails(findings)) {
-            cluster.violations().stream()
-                    .flatMap(result -> result.findings().unknown().stream()
-                            .filter(options.acceptance()::fails)
-                            .map(failure -> new FailedRun(findings.get(0).run(), failure, result.upTo(failure))))
-                    .min(FailedRun.WORST_FIRST)
-                    .ifPresent(worst -> all.add(0, worst));
-        }
-        return all;
     }
 }

@@ -75,7 +75,7 @@ final class Diagnosis {
 
     /**
      * The schedule of the failed run; null if it has no steps. It requires the decisions up to the first wrong step,
-     * since a fix may change what follows.
+     * since a fix may change what follows. It also names the findings, for {@link SavedFailureSearch}.
      *
      * <p>It requires none if that step is unknown: without reported states, and if the first finding is one that shows
      * long after its mistake, such as a stall or wrong contents.
@@ -89,7 +89,12 @@ final class Diagnosis {
                 .min(Comparator.comparingInt(Failure::step).thenComparing(failure -> !failure.isAtItsMistake()))
                 .map(first -> run.context().hasStates() && first.isAtItsMistake() ? first.step() : 0)
                 .orElse(-1);
-        return schedule.size() == 0 ? null : schedule.withRequired(Math.min(required, schedule.size()));
+        return schedule.size() == 0 ? null : schedule.withRequired(Math.min(required, schedule.size())).withFindings(SavedFailure.findingsToSave(failed.failure(), unknownRelated()));
+    }
+
+    /** The milder findings that led to this one, except those that the user has listed as known. */
+    List<Failure> unknownRelated() {
+        return related.stream().filter(failed.result().findings().unknown()::contains).toList();
     }
 
     List<String> relatedNames() {

@@ -207,6 +207,20 @@ final class Investigation {
         return all;
     }
 
+    /** If all findings are accepted, prepends the worst unaccepted one that the cluster saw in any other run. */
+    List<FailedRun> withUnacceptedViolation(List<FailedRun> findings) {
+        List<FailedRun> all = new ArrayList<>(findings);
+        if (findings.stream().map(FailedRun::failure).noneMatch(options.acceptance()::fails)) {
+            cluster.violations().stream()
+                    .flatMap(result -> result.findings().unknown().stream()
+                            .filter(options.acceptance()::fails)
+                            .map(failure -> new FailedRun(findings.get(0).run(), failure, result.upTo(failure))))
+                    .min(FailedRun.WORST_FIRST)
+                    .ifPresent(worst -> all.add(0, worst));
+        }
+        return all;
+    }
+
     /** Whether a search is possible. A port that hangs is too slow, and a nondeterministic one cannot be replayed. */
     private boolean canSearch(FailedRun worst) {
         Failure failure = worst.failure();
@@ -247,7 +261,8 @@ final class Investigation {
         return shrink(failed, budget);
     }
 
-    private FailedRun shrink(FailedRun failed, long inputBudget) throws InterruptedException {
+    /** @param inputBudget in units of {@link TestCluster#cost} */
+    FailedRun shrink(FailedRun failed, long inputBudget) throws InterruptedException {
         Failure failure = failed.failure();
         if (failure.kind().isUndecided()) {
             return failed;

@@ -162,7 +162,7 @@ final class Shrinker {
         return null;
     }
 
-    private static Setup withSeed(Setup setup, long seed) {
+    static Setup withSeed(Setup setup, long seed) {
         return new Setup(
                 setup.nodes(),
                 setup.minElectionTimeout(),

@@ -95,6 +95,7 @@ const Schedules = (() => {
       };
       const [setting, ...words] = code.split(/\s+/);
       const count = /^\d{1,15}$/.test(words[0] ?? "") ? Number(words[0]) : NaN;
+      if (setting === "finding") return; // only the tester searches for a saved finding
       if (setting === "require") {
         schedule.required = words[0] === "all" ? Infinity : count;
         if (Number.isNaN(schedule.required)) fail('expected "all" or a number after "require"');
