@@ -16,6 +16,7 @@ public class Envelope<M> {
 
     // Set by the network when the message is sent.
     int ordinal = 0;
+    int ordinalOnLink = 0;
     long age = 0;
 
     /** The number of copies in flight. */
@@ -74,5 +75,10 @@ public class Envelope<M> {
     /** The reference by which decisions name this message: its link, its kind, and its ordinal for that link and kind. */
     public MessageRef ref() {
         return new MessageRef(from, to, kind, ordinal);
+    }
+
+    /** A reference that claims no kind: this message's link, and its ordinal among all messages on that link. */
+    public MessageRef refOnLink() {
+        return new MessageRef(from, to, null, ordinalOnLink);
     }
 }

@@ -9,18 +9,18 @@ import org.checkerframework.checker.nullness.qual.Nullable;
  *
  * @param from the sender
  * @param to the receiver
- * @param kind the kind of message; null for any kind, in which case {@code ordinal} is 0
+ * @param kind the kind of message; null for any kind, which the text form calls {@code Message}
  * @param ordinal k for the k-th message of its kind sent on the link, -k for the k-th last, 0 for the oldest in flight
  */
 public record MessageRef(int from, int to, @Nullable MessageKind kind, int ordinal) {
+    /** The word in the text form for a message of any kind. */
+    static final String ANY_KIND = "Message";
+
     public MessageRef {
         NodeIds.check(from);
         NodeIds.check(to);
         if (from == to) {
             throw new IllegalArgumentException(NodeIds.name(from) + " has no link to itself");
-        }
-        if (kind == null && ordinal != 0) {
-            throw new IllegalArgumentException("message number " + ordinal + " needs a message type");
         }
     }
 
@@ -44,7 +44,7 @@ public record MessageRef(int from, int to, @Nullable MessageKind kind, int ordin
     String text() {
         String link = NodeIds.name(from) + " " + NodeIds.name(to);
         if (kind == null) {
-            return link;
+            return ordinal == 0 ? link : link + " " + ANY_KIND + " " + ordinal;
         }
         return link + " " + kind.label() + (ordinal == 0 ? "" : " " + ordinal);
     }

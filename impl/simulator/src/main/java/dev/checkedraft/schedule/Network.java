@@ -37,12 +37,16 @@ public final class Network<P extends Envelope<?>> {
     /** For each sender, the bit set of receivers to which its links are cut. */
     private final int[] cut;
 
+    /** The number of messages of all kinds that were sent on each link. */
+    private final int[] sentOnLink;
+
     private long messages = 0;
 
     /** @param remembered the number of messages to remember of each kind on each link, a power of two */
     public Network(int nodes, int remembered) {
         this.nodes = nodes;
         this.cut = new int[nodes + 1];
+        this.sentOnLink = new int[(nodes + 1) * (nodes + 1)];
         for (int k = 0; k < (nodes + 1) * (nodes + 1) * KINDS; k++) {
             sent.add(new SentMessages<>(remembered));
         }
@@ -52,6 +56,7 @@ public final class Network<P extends Envelope<?>> {
     public void send(P packet) {
         SentMessages<P> link = sent(packet.from(), packet.to(), packet.kind());
         packet.ordinal = link.count + 1;
+        packet.ordinalOnLink = ++sentOnLink[linkIndex(packet.from(), packet.to())];
         packet.age = messages++;
         P displaced = link.add(packet);
         if (displaced != null) {
@@ -66,11 +71,26 @@ public final class Network<P extends Envelope<?>> {
             return null;
         }
         MessageKind kind = ref.kind();
-        if (kind == null || ref.ordinal() == 0) {
+        if (ref.ordinal() == 0) {
             return oldestInFlight(ref);
+        } else if (kind == null) {
+            return findOnLink(ref);
         }
         SentMessages<P> link = sent(ref.from(), ref.to(), kind);
         return link.get(ref.ordinal() > 0 ? ref.ordinal() : link.count + 1 + ref.ordinal());
+    }
+
+    private @Nullable P findOnLink(MessageRef ref) {
+        int count = sentOnLink[linkIndex(ref.from(), ref.to())];
+        int ordinal = ref.ordinal() > 0 ? ref.ordinal() : count + 1 + ref.ordinal();
+        for (MessageKind kind : MessageKind.values()) {
+            for (P packet : sent(ref.from(), ref.to(), kind).last) {
+                if (packet.ordinalOnLink == ordinal) {
+                    return packet;
+                }
+            }
+        }
+        return null;
     }
 
     private @Nullable P oldestInFlight(MessageRef ref) {
@@ -218,7 +238,11 @@ public final class Network<P extends Envelope<?>> {
     }
 
     private SentMessages<P> sent(int from, int to, MessageKind kind) {
-        return sent.get((from * (nodes + 1) + to) * KINDS + kind.code());
+        return sent.get(linkIndex(from, to) * KINDS + kind.code());
+    }
+
+    private int linkIndex(int from, int to) {
+        return from * (nodes + 1) + to;
     }
 
     /** The most recent messages of one kind that were sent on one link. */

@@ -62,8 +62,9 @@ const Schedules = (() => {
       else if (part === "number") d.numbers.push(integer());
       else if (part === "value") d.value = words.shift() ?? fail("a value is missing");
       else if (part === "side") do d.side.push(node()); while (words.length && !words[0].startsWith("crash-"));
-      else if (KINDS.includes(words[0])) {
-        d.kind = words.shift() ?? null;
+      else if (KINDS.includes(words[0]) || words[0] === "Message") {
+        d.kind = words[0] === "Message" ? null : words[0];
+        words.shift();
         d.numbers.push(/^-?\d/.test(words[0] ?? "") ? integer() : 0);
       }
     }
