@@ -138,7 +138,8 @@ final class ConformCommand implements Callable<Integer> {
     @Option(
             names = "--replay",
             paramLabel = "FILE",
-            description = "run only the schedule in FILE; a transcript from --record needs no CMD")
+            description =
+                    "run the schedule in FILE, and search briefly before a saved failure passes; a transcript from --record needs no CMD")
     private @Nullable Path replay;
 
     @Option(names = "--search", description = "with --replay: after a finding, search for a schedule that loses data")
@@ -195,11 +196,11 @@ final class ConformCommand implements Callable<Integer> {
     @Override
     public Integer call() throws IOException, InterruptedException {
         ConformOptions options = options();
-        noteIgnored();
         Schedule schedule = replay == null ? null : load(replay, options);
+        noteIgnored(schedule);
         boolean isReplay = schedule != null && !search;
-        ConformOutput output =
-                new ConformOutput(command, options, format.equals("json"), isReplay, save, junitXml, html, transcript);
+        ConformOutput output = new ConformOutput(
+                command, options, format.equals("json"), isReplay ? schedule : null, save, junitXml, html, transcript);
         Processes processes = command.isEmpty() ? null : new Processes(command, isReplay, new AtomicBoolean());
         ConformServers servers = ConformServers.of(processes, replay, record);
         output.prepare();
@@ -288,11 +289,14 @@ final class ConformCommand implements Callable<Integer> {
         }
     }
 
-    private void noteIgnored() {
-        if (replay != null) {
+    private void noteIgnored(@Nullable Schedule schedule) {
+        if (schedule != null) {
             given.noteIgnored("with --replay", "--nodes", "--runs", "--minutes", "--cover");
             if (!search) {
-                given.noteIgnored("with --replay, unless you add --search", "--seed", "--steps", "--save", "--shorten");
+                given.noteIgnored("with --replay, unless you add --search", "--seed", "--steps", "--shorten");
+            }
+            if (!search && schedule.findings().isEmpty()) {
+                given.noteIgnored("with --replay, unless you add --search", "--save");
             }
         } else if (cover) {
             given.noteIgnored("with --cover", "--runs", "--minutes", "--steps");

@@ -22,6 +22,7 @@ import dev.checkedraft.trace.TraceWriter;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.util.ArrayList;
+import java.util.Collections;
 import java.util.HashMap;
 import java.util.LinkedHashMap;
 import java.util.List;
@@ -36,7 +37,7 @@ import org.checkerframework.checker.nullness.qual.Nullable;
  *
  * @param command the command that starts a node
  * @param json whether to print one JSON object instead of text
- * @param replayed whether the schedule was loaded from a file, so that it need not be saved
+ * @param replayed the schedule that was loaded from a file, which need not be saved again; null if the test chooses its own runs
  * @param save the file for the schedule of a failed run; null for a file named after the run
  * @param junitXml the file for a JUnit report; null for none
  * @param html the file for a drawing of the run; null for none
@@ -46,7 +47,7 @@ record ConformOutput(
         List<String> command,
         ConformOptions options,
         boolean json,
-        boolean replayed,
+        @Nullable Schedule replayed,
         @Nullable Path save,
         @Nullable Path junitXml,
         @Nullable Path html,
@@ -89,7 +90,7 @@ record ConformOutput(
         }
         // Print the verdict even if writing the files fails.
         System.out.flush();
-        if (!replayed) {
+        if (isNew(report)) {
             saveSchedules(report, failing);
         }
         writeTranscripts(report);
@@ -104,6 +105,19 @@ record ConformOutput(
         junit(report, failing);
         draw(report);
         return exit(report);
+    }
+
+    /** Whether the report's schedules need saving. A saved failure may now fail in another run than the one in its file. */
+    private boolean isNew(ConformReport report) {
+        Schedule loaded = replayed;
+        Schedule shown = report.replayable();
+        if (loaded == null) {
+            return true;
+        }
+        return !loaded.findings().isEmpty()
+                && report.verdict() == ConformReport.Verdict.DOES_NOT_CONFORM
+                && shown != null
+                && Collections.indexOfSubList(loaded.decisions(), shown.decisions()) != 0;
     }
 
     /** Saves the schedule that reproduces the verdict, and beside it the schedule of each other finding. */
@@ -127,8 +141,7 @@ record ConformOutput(
     /** Returns whether the schedule was saved. If not, only warns, so that the verdict is not lost. */
     private static boolean save(Schedule schedule, Path file, String headline, List<StepRecord.Line> steps) {
         try {
-            // For a message that the adapter does not describe, the schedule only guesses the type, so save the raw
-            // form too.
+            // The schedule only numbers a message that the adapter does not describe, so save its raw form too.
             schedule.save(
                     file,
                     headline,
