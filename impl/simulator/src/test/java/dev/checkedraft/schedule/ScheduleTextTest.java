@@ -98,6 +98,9 @@ class ScheduleTextTest {
                 "nodes 3;deliver n1 n2 requestvote|2: unexpected \"requestvote\": write RequestVote",
                 "nodes 3;tick n1 x\0y|2: unexpected \"x\\u0000y\"",
                 "nodes 3;deliver n1 n2 RequestVote x|2: expected a message number, found \"x\"",
+                "nodes 3;deliver n1 n2 message 1|2: unexpected \"message\": write Message",
+                "nodes 3;finding DifferentValues|2: a finding's name is missing",
+                "nodes 3;finding bad Name|2: expected one of the grades loses-data, unsafe,",
                 "nodes 3;propose n1|2: a value is missing",
                 "nodes 3;tick n1 crash-after-sending -1|2: a number of messages sent must not be negative: -1",
                 "nodes 3;send n1 n1 0 0 0|2: n1 has no link to itself",
@@ -115,6 +118,36 @@ class ScheduleTextTest {
         ScheduleFormatException e =
                 assertThrows(ScheduleFormatException.class, () -> Schedule.parse(text.replace(';', '\n')));
         assertTrue(String.valueOf(e.getMessage()).startsWith(message), e.getMessage());
+    }
+
+    @Test
+    void keepsFindings() {
+        String lines = "require 0\nfinding unsafe LogRule\nfinding deviates Restart: log, voters\ntimeout n1\n";
+        Schedule schedule = Schedule.parse("nodes 3\n" + lines);
+        assertEquals(
+                new SavedFinding("deviates", "Restart: log, voters"),
+                schedule.withRequired(1).findings().get(1));
+        assertTrue(schedule.text().endsWith(lines), schedule::text);
+        assertEquals(
+                schedule.text(),
+                Schedule.parse(schedule.text().replace('\n', ' ')).text());
+    }
+
+    @Test
+    void numbersMessagesOfAnyKindByTheirLink() {
+        Network<Envelope<String>> network = new Network<>(2, Network.ALL);
+        network.send(new Envelope<>("first", 1, 2, MessageKind.APPEND_ENTRIES, 1));
+        network.send(new Envelope<>("back", 2, 1, MessageKind.REQUEST_VOTE, 2));
+        network.send(new Envelope<>("second", 1, 2, MessageKind.REQUEST_VOTE, 3));
+        String lines = "deliver n1 n2 Message 2\ndrop n1 n2 Message -2\ndeliver n1 n2 Message 3\n";
+        Schedule schedule = Schedule.parse("nodes 2\n" + lines);
+        assertTrue(schedule.text().endsWith(lines), schedule::text);
+        assertEquals(
+                List.of("second", "first", "none"),
+                schedule.decisions().stream()
+                        .map(decision -> network.find(decision.message()))
+                        .map(found -> found == null ? "none" : found.message())
+                        .toList());
     }
 
     /** Decisions still use the names n1 to n9. */

@@ -104,6 +104,13 @@ class RecordCommandTest {
     }
 
     @Test
+    void transcriptOfASavedFailureStartsNoSearch() throws IOException {
+        CommandRun played = replay(TRANSCRIPT.replace("nodes 1\n", "nodes 1\nrequire 0\nfinding stalls stuck\n"));
+        assertEquals(0, played.exit(), played::toString);
+        assertTrue(played.out().contains("not checked: whether the saved bug"), played::toString);
+    }
+
+    @Test
     @Tag("long") // starts a dozen processes
     void compressesTranscriptByItsName() throws IOException {
         Path transcript = dir.resolve("run.transcript.gz");
