@@ -21,6 +21,7 @@ import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
+import java.util.function.Predicate;
 import java.util.stream.IntStream;
 import java.util.stream.Stream;
 import org.checkerframework.checker.nullness.qual.Nullable;
@@ -28,8 +29,10 @@ import org.checkerframework.checker.nullness.qual.Nullable;
 /**
  * A smoke test that detects adapter mistakes, so that they are neither missed nor blamed on the implementation. Without
  * faults, any Raft implementation elects a leader, applies proposals and recovers its fsynced state.
+ *
+ * @param otherRuns the runs of the test's findings, which the advice must not contradict
  */
-record AdapterCheck(RunResult smokeRun) {
+record AdapterCheck(RunResult smokeRun, List<RunResult> otherRuns) {
     /**
      * Evidence that the adapter may be wrong.
      *
@@ -51,6 +54,9 @@ record AdapterCheck(RunResult smokeRun) {
 
     private static final String WITHOUT_FAULTS = "even without faults, ";
 
+    private static final String OTHER_RUNS_DIFFER = "Other runs get further. Does the adapter also work with"
+            + " the default settings, without optional features, and when only ticks fire its timers?";
+
     /**
      * Runs the smoke test in the cluster's existing processes.
      *
@@ -66,7 +72,9 @@ record AdapterCheck(RunResult smokeRun) {
             return null;
         }
         Setup setup = Setup.of(options.nodes() == 0 ? 3 : options.nodes(), options.seed());
-        return new AdapterCheck(cluster.executeWithoutSpecCheck(setup, servers -> smokeTest(servers, options.level())));
+        return new AdapterCheck(
+                cluster.executeWithoutSpecCheck(setup, servers -> smokeTest(servers, options.level())),
+                findings.stream().map(FailedRun::result).toList());
     }
 
     /** The smoke test's result if it failed with more than a deviation; otherwise null. */
@@ -173,6 +181,7 @@ record AdapterCheck(RunResult smokeRun) {
     private String likelyMistake(Failure failure, List<NodeEvent> nodeEvents) {
         List<Applied> applied =
                 nodeEvents.stream().flatMap(event -> event.applied.stream()).toList();
+        boolean hasSends = nodeEvents.stream().anyMatch(event -> !event.sent.isEmpty());
         if (failure.name().equals(ContentsCheck.DIFFERENT_CONTENTS)) {
             return "The \"contents\" must be those right after the entry, and include nothing local to a server.";
         } else if (failure.isAtLeast(Grade.LOSES_DATA)) {
@@ -183,7 +192,9 @@ record AdapterCheck(RunResult smokeRun) {
         } else if (failure.kind() != Failure.Kind.STUCK) {
             return "Does the implementation get its own messages back unchanged, and a configuration"
                     + " that it accepts?";
-        } else if (smokeRun.setup().nodes() > 1 && nodeEvents.stream().allMatch(event -> event.sent.isEmpty())) {
+        } else if (!hasSends && inOtherRuns(event -> !event.sent.isEmpty())) {
+            return OTHER_RUNS_DIFFER;
+        } else if (smokeRun.setup().nodes() > 1 && !hasSends) {
             return "No server has reported a \"send\". Does each tick reach the implementation, and does it know"
                     + " the other servers?";
         } else if (smokeRun.setup().nodes() > 1
@@ -192,8 +203,15 @@ record AdapterCheck(RunResult smokeRun) {
                     + " its receiver?";
         } else if (timeOutTogether(nodeEvents)) {
             return "All servers time out at the same ticks. They get the same \"seed\": derive randomness from it and \"id\".";
+        } else if (smokeRun.context().hasStates()) {
+            // With states, the check waits for a leader and its commit, whatever the servers apply.
+            return nodeEvents.stream().anyMatch(event -> event.state().leads())
+                    ? "Does each proposal reach the implementation, is each log write described, and does the \"state\" have the current commitIndex?"
+                    : "No server has reported the role \"Leader\". Does each vote reach its candidate, and does the \"state\" have the current role?";
+        } else if (applied.isEmpty() && inOtherRuns(event -> !event.applied.isEmpty())) {
+            return OTHER_RUNS_DIFFER;
         } else if (applied.isEmpty()) {
-            return "No server has reported an \"apply\". Does each proposal reach the implementation, and is"
+            return "No server has reported an \"apply\". Is a leader elected, does each proposal reach the implementation, and is"
                     + " each committed entry reported?";
         } else if (applied.stream().allMatch(value -> value.value().isEmpty())) {
             return "No \"apply\" has a value. Does each proposal reach the implementation, and does \"apply\""
@@ -201,6 +219,10 @@ record AdapterCheck(RunResult smokeRun) {
         }
         return "Each server must report \"apply\" for each entry, with the value exactly as proposed,"
                 + " not encoded.";
+    }
+
+    private boolean inOtherRuns(Predicate<NodeEvent> happens) {
+        return otherRuns.stream().flatMap(AdapterCheck::events).anyMatch(happens);
     }
 
     /** Whether the first few timer-driven sends happen at the same ticks on all servers. */
