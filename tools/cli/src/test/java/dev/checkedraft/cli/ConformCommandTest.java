@@ -77,6 +77,30 @@ class ConformCommandTest {
     }
 
     @Test
+    void savesTheRunInWhichASavedFailureFailsNow() throws Exception {
+        Path stale = Files.writeString(dir.resolve("stale.schedule"), """
+                nodes 3
+                require 0
+                finding unsafe VoteRule
+                timeout n1
+                timeout n2
+                deliver n1 n3 RequestVote 2
+                deliver n2 n3 RequestVote 2
+                """);
+        Path next = dir.resolve("next.schedule");
+        CommandRun run = conform("--replay", stale.toString(), "--save", next.toString());
+        assertEquals(ExitCode.FAILED, run.exit(), run::toString);
+        assertTrue(Files.readString(next).contains("finding unsafe VoteRule"));
+
+        Path unused = dir.resolve("unused.schedule");
+        assertEquals(
+                ExitCode.FAILED,
+                conform("--replay", next.toString(), "--save", unused.toString())
+                        .exit());
+        assertTrue(Files.notExists(unused));
+    }
+
+    @Test
     void savedScheduleNamesMessagesOutsideTheSpec() throws Exception {
         assumeTrue(PortingKit.hasPython(), "python3 is not installed");
         Path port = Files.writeString(dir.resolve("pings.py"), """
@@ -102,7 +126,7 @@ class ConformCommandTest {
                 "python3",
                 port.toString());
         String saved = Files.readString(schedule);
-        assertTrue(saved.contains("RequestVote 1  # a message outside the spec, ping\n"), saved);
+        assertTrue(saved.contains("Message 1  # a message outside the spec, ping\n"), saved);
     }
 
     @Test

@@ -83,18 +83,23 @@ final class Diagnosis {
     @Nullable
     Schedule replayable() {
         RunResult run = failed.result();
-        Schedule schedule = run.schedule().schedule();
+        Schedule schedule = run.savedSchedule();
         int required = Stream.concat(Stream.ofNullable(run.failure()), run.findings().unknown().stream())
                 .filter(failure -> failure.grade() != null)
                 .min(Comparator.comparingInt(Failure::step).thenComparing(failure -> !failure.isAtItsMistake()))
                 .map(first -> run.context().hasStates() && first.isAtItsMistake() ? first.step() : 0)
                 .orElse(-1);
-        return schedule.size() == 0 ? null : schedule.withRequired(Math.min(required, schedule.size())).withFindings(SavedFailure.findingsToSave(failed.failure(), unknownRelated()));
+        return schedule.size() == 0
+                ? null
+                : schedule.withRequired(Math.min(required, schedule.size()))
+                        .withFindings(SavedFailure.findingsToSave(failed.failure(), unknownRelated()));
     }
 
     /** The milder findings that led to this one, except those that the user has listed as known. */
     List<Failure> unknownRelated() {
-        return related.stream().filter(failed.result().findings().unknown()::contains).toList();
+        return related.stream()
+                .filter(failed.result().findings().unknown()::contains)
+                .toList();
     }
 
     List<String> relatedNames() {

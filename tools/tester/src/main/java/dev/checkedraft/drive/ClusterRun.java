@@ -158,12 +158,12 @@ public final class ClusterRun implements Cluster {
 
     /** The steps so far, including one that is in progress. */
     public Schedule scheduleSoFar() {
-        List<Item> items =
-                new ArrayList<>(records.stream().map(StepRecord::item).toList());
-        if (context.step() > records.size()) {
-            items.add(record.item());
-        }
-        return new LinkedSchedule(setup, items).schedule();
+        Stream<StepRecord> inProgress = context.step() > records.size() ? Stream.of(record) : Stream.empty();
+        return new Schedule(
+                setup,
+                Stream.concat(records.stream(), inProgress)
+                        .map(StepRecord::savedDecision)
+                        .toList());
     }
 
     /** Unwinds the scheduler once a finding has ended the run. */

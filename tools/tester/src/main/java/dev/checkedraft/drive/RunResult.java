@@ -5,6 +5,7 @@ import dev.checkedraft.port.Failure;
 import dev.checkedraft.schedule.Decision;
 import dev.checkedraft.schedule.LinkedSchedule;
 import dev.checkedraft.schedule.LinkedSchedule.Item;
+import dev.checkedraft.schedule.Schedule;
 import dev.checkedraft.schedule.Setup;
 import java.util.ArrayList;
 import java.util.HashMap;
@@ -41,6 +42,12 @@ public record RunResult(
 
     public List<Item> steps() {
         return schedule.items();
+    }
+
+    /** The executed steps in the form to save or print. */
+    public Schedule savedSchedule() {
+        return new Schedule(
+                setup(), records.stream().map(StepRecord::savedDecision).toList());
     }
 
     /** Describes each step in one line. */

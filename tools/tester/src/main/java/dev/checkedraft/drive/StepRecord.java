@@ -108,6 +108,11 @@ public final class StepRecord {
                 message != null && message.message().isNone() ? String.valueOf(message.payload) : "");
     }
 
+    /** The decision as a schedule saves it. The kind of an undescribed message is only a guess, so it is left out. */
+    Decision savedDecision() {
+        return message != null && message.message().isNone() ? decision.about(message.refOnLink()) : decision;
+    }
+
     /** The step as an item of a schedule, linked to the step that sent its message. */
     Item item() {
         return new Item(
