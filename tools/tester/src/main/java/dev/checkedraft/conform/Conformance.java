@@ -78,7 +78,8 @@ public final class Conformance {
     /** The numbers of the runs that workers have claimed and not finished. Guarded by itself. */
     private final NavigableSet<Integer> runsInProgress = new TreeSet<>();
 
-    private final AtomicBoolean hasShownFirstFinding = new AtomicBoolean();
+    private FirstFinding firstFinding;
+
     /** The search and shrinking that follow the runs; null until the runs have ended with a finding. */
     private volatile @Nullable Investigation investigation = null;
 
@@ -109,11 +110,12 @@ public final class Conformance {
         this.clusterFactory = clusterFactory;
         this.runTotals = new RunTotals(options);
         this.failures = new FailureLog(options);
+        this.firstFinding = new FirstFinding(failures, /* printsSchedule= */ false);
         this.reports = new Reports(options, runTotals, AdapterNotes.NONE);
     }
 
     /**
-     * Tests a Java port, in this JVM.
+     * Tests a Java port, in this JVM. Prints the first finding and its schedule to standard error at once.
      *
      * @param nodes supplies a new node on each call; must be thread-safe
      */
@@ -136,7 +138,7 @@ public final class Conformance {
     }
 
     /**
-     * Tests an existing Raft implementation in Java, unmodified and in this JVM, against AnyRaft.tla.
+     * Tests an existing Raft implementation in Java, unmodified and in this JVM, against AnyRaft.tla. Prints the first finding and its schedule to standard error at once.
      *
      * @param servers supplies a new server on each call; must be thread-safe
      */
@@ -162,6 +164,8 @@ public final class Conformance {
      * a hang: with several workers, the implementation cannot depend on the calling thread anyway.
      */
     private ConformReport checkInThisJvm() throws InterruptedException {
+        listen(FirstFinding::print);
+        firstFinding = new FirstFinding(failures, /* printsSchedule= */ true);
         if (Math.min(options.workers(), options.runs()) == 1) {
             return checkAll(totals -> {});
         }
@@ -357,16 +361,8 @@ public final class Conformance {
             runsInProgress.remove(ended);
             int next = nextRun.getAndIncrement();
             runsInProgress.add(next);
-            showFirstFinding(runsInProgress.first());
+            firstFinding.announce(runsInProgress.first(), reports, eventListener);
             return next;
-        }
-    }
-
-    /** Announces the first finding once all earlier runs have ended, so that thread timing cannot change it. */
-    private void showFirstFinding(int firstOpenRun) {
-        FailedRun first = hasShownFirstFinding.get() ? null : failures.firstFindingBefore(firstOpenRun);
-        if (first != null && !hasShownFirstFinding.getAndSet(true)) {
-            eventListener.accept("first finding: " + reports.headline(first));
         }
     }
 
@@ -456,18 +452,22 @@ public final class Conformance {
      */
     private ConformReport investigate(TestCluster cluster, Function<RunSummary, ConformReport> passed)
             throws InterruptedException {
-        showFirstFinding(Integer.MAX_VALUE);
+        firstFinding.announce(Integer.MAX_VALUE, reports, eventListener);
         AdapterCheck check = AdapterCheck.execute(failures.findings(), cluster, options);
         adapterCheck = check;
         RunResult smokeTest = check == null ? null : check.failedRun();
         if (smokeTest != null && !isStopped(smokeTest) && !reports.fails(failures.findings())) {
             failures.add(FailedRun.UNNUMBERED, smokeTest);
+            firstFinding.announce(Integer.MAX_VALUE, reports, eventListener);
         }
         List<FailedRun> findings = failures.findings();
         if (!findings.isEmpty()) {
             Investigation started = new Investigation(cluster, eventListener);
             investigation = started;
-            findings = started.withUnacceptedViolation(started.investigate(findings, reports::headline));
+            // After a failed smoke test, a search would only find more effects of the same mistake. But if all findings
+            // are accepted, the search decides the verdict.
+            boolean searches = smokeTest == null || !reports.fails(findings);
+            findings = started.withUnacceptedViolation(started.investigate(findings, searches, reports::headline));
         }
         return reports.build(findings, failures.statisticalFinding(), check, passed)
                 .withDetails(failures.summaryLines());

@@ -10,6 +10,7 @@ import java.util.Comparator;
 import java.util.List;
 import java.util.Map;
 import java.util.TreeMap;
+import java.util.function.Predicate;
 import java.util.stream.Stream;
 import org.checkerframework.checker.nullness.qual.Nullable;
 
@@ -114,10 +115,10 @@ final class FailureLog {
         return statisticalFinding == null || isKnown(statisticalFinding) ? null : statisticalFinding;
     }
 
-    /** The worst graded finding of the earliest run that has one, among runs below this number; null if none. */
-    synchronized @Nullable FailedRun firstFindingBefore(int run) {
+    /** The worst matching graded finding of the earliest run that has one, among runs below this number; null if none. */
+    synchronized @Nullable FailedRun firstFindingBefore(int run, Predicate<Failure> matches) {
         return findings().stream()
-                .filter(failed -> failed.run < run && failed.failure.grade() != null)
+                .filter(failed -> failed.run < run && failed.failure.grade() != null && matches.test(failed.failure))
                 .min(Comparator.comparingInt(FailedRun::run).thenComparing(FailedRun.WORST_FIRST))
                 .orElse(null);
     }

@@ -41,25 +41,29 @@ final class Investigation {
     private final ConformOptions options;
     private final Consumer<String> listener;
     private final long budget;
+    private boolean maySearch;
 
     Investigation(TestCluster cluster, Consumer<String> listener) {
         this.cluster = cluster;
         this.options = cluster.options;
         this.listener = listener;
         this.budget = options.shrinking().toMillis() * INPUTS_PER_SECOND / 1000;
+        this.maySearch = budget > 0;
     }
 
     /**
      * Returns the findings to report, the worst first, each with a short schedule.
      *
      * @param unshrunk the findings of the runs, worst first; must not be empty
+     * @param searches whether to search for worse findings and shorter scenarios, or only to shrink
      * @param headline describes a finding in one line, for progress messages
      */
-    List<FailedRun> investigate(List<FailedRun> unshrunk, Function<FailedRun, String> headline)
+    List<FailedRun> investigate(List<FailedRun> unshrunk, boolean searches, Function<FailedRun, String> headline)
             throws InterruptedException {
         // Process launches are charged to the budget. Kill all processes, so that the number of launches does not
         // depend on thread timing.
         cluster.kill();
+        maySearch &= searches;
         if (options.known() != null) {
             return investigateAll(unshrunk, headline);
         }
@@ -148,7 +152,7 @@ final class Investigation {
      */
     private FailedRun preferShorterScenario(FailedRun loss, boolean keepsName) throws InterruptedException {
         int steps = loss.result().steps().size();
-        if (loss.failure().grade() != Grade.LOSES_DATA || steps <= MAX_SCENARIO_STEPS || budget == 0) {
+        if (loss.failure().grade() != Grade.LOSES_DATA || steps <= MAX_SCENARIO_STEPS || !maySearch) {
             return loss;
         }
         listener.accept("searching for a scenario that loses data in fewer than " + steps + " steps");
@@ -224,7 +228,7 @@ final class Investigation {
     /** Whether a search is possible. A port that hangs is too slow, and a nondeterministic one cannot be replayed. */
     private boolean canSearch(FailedRun worst) {
         Failure failure = worst.failure();
-        return budget > 0
+        return maySearch
                 && (failure.grade() != null || failure.mayLeadToViolation())
                 && failure.kind() != Failure.Kind.LATE
                 && failure.kind() != Failure.Kind.NOT_DETERMINISTIC;

@@ -4,6 +4,7 @@ import dev.checkedraft.conform.FailureLog.FailedRun;
 import dev.checkedraft.conform.generate.RandomRun;
 import dev.checkedraft.drive.RunResult;
 import dev.checkedraft.existing.RaftServer;
+import dev.checkedraft.port.AdapterNotes;
 import dev.checkedraft.port.Port;
 import dev.checkedraft.port.PortLines;
 import dev.checkedraft.schedule.LinkedSchedule;
@@ -71,6 +72,9 @@ public final class ScheduleGenerator {
             }
             for (FailedRun failed : log.findings()) {
                 if (options.acceptance().fails(failed.failure())) {
+                    Reports reports = new Reports(options, new RunTotals(options), AdapterNotes.NONE);
+                    new FirstFinding(log, /* printsSchedule= */ true)
+                            .announce(Integer.MAX_VALUE, reports, FirstFinding::print);
                     throw report(new Investigation(cluster, line -> {}).shrink(failed), cluster);
                 }
             }
@@ -82,8 +86,9 @@ public final class ScheduleGenerator {
 
     private AssertionError report(FailedRun failed, TestCluster cluster) {
         RunResult run = failed.result();
-        Schedule schedule =
-                new Sample(run, cluster.features(run.setup())).schedule().schedule();
+        Schedule schedule = new Schedule(
+                run.setup().doing(cluster.features(run.setup())),
+                run.savedSchedule().decisions());
         ConformReport report = replay.apply(schedule);
         if (report.verdict() == ConformReport.Verdict.CONFORMS) {
             return new AssertionError(

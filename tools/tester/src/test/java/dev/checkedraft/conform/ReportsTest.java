@@ -393,7 +393,7 @@ class ReportsTest {
                 Investigation investigation = new Investigation(cluster, line -> {});
                 long before = cluster.cost();
                 notes.add(investigation
-                        .investigate(failures.findings(), failed -> "")
+                        .investigate(failures.findings(), /* searches= */ true, failed -> "")
                         .get(0)
                         .notes());
                 costs.add(cluster.cost() - before);
