@@ -148,7 +148,7 @@ public final class PortingKit {
             }
             String about = (with.isEmpty() ? "" : String.join(", ", with) + ": ") + bug.string("about");
             bugs.add(new Bug(
-                    bug.string("id"), about, bug.flag("example"), bug.flag("vectors"), Extra.named(with), edits));
+                    bug.string("id"), about, bug.isTrue("example"), bug.isTrue("vectors"), Extra.named(with), edits));
         }
         return bugs;
     }
