@@ -77,8 +77,11 @@ class SavedPortBugsTest {
         public String search() throws InterruptedException {
             for (int seed = 1; seed <= SEEDS; seed++) {
                 Schedule found = conformance(broken, seed).check(totals -> {}).replayable();
-                if (found != null && failsIn(found.text())) {
-                    return found.text();
+                // Without its findings, the schedule must show the bug itself, and a pass needs no search.
+                String text =
+                        found == null ? null : found.withFindings(List.of()).text();
+                if (text != null && failsIn(text)) {
+                    return text;
                 }
             }
             return fail("no schedule fails again, with " + SEEDS + " seeds");
