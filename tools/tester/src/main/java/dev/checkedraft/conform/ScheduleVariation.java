@@ -29,6 +29,8 @@ final class ScheduleVariation {
     private enum Delivery {
         /** The message that the schedule names. */
         NAMED,
+        /** A message shortly before or after the named one, as if its sender had sent fewer or more messages. */
+        SHIFTED,
         /** The newest message in flight on the link. */
         NEWEST,
         /** The oldest message in flight on the link. */
@@ -52,11 +54,20 @@ final class ScheduleVariation {
     /** The probability that a decision is varied at random. */
     private final double noise;
 
+    /** For each sender, the number that {@link Delivery#SHIFTED} adds to the numbers of its messages. */
+    private final int[] shifts;
+    /** The amount by which a shift grows, at random points of the run. */
+    private final int shiftStep;
+
     ScheduleVariation(ClusterRun run, Rng rng) {
         this.run = run;
         this.rng = rng;
-        this.usual = rng.chance(0.7) ? rng.oneOf(Delivery.NAMED, Delivery.NEWEST) : rng.pick(DELIVERIES);
+        this.usual = rng.chance(0.8)
+                ? rng.oneOf(Delivery.NAMED, Delivery.SHIFTED, Delivery.SHIFTED, Delivery.NEWEST)
+                : rng.pick(DELIVERIES);
         this.noise = rng.oneOf(0.05, 0.15, 0.15, 0.4);
+        this.shifts = new int[run.setup().nodes() + 1];
+        this.shiftStep = rng.oneOf(1, 1, -1);
     }
 
     void play(List<Decision> decisions) {
@@ -87,7 +98,8 @@ final class ScheduleVariation {
     private void deliver(Decision decision, MessageRef named, Delivery delivery) {
         int from = named.from();
         int to = named.to();
-        if (delivery == Delivery.NAMED && run.step(decision)) {
+        if ((delivery == Delivery.NAMED && run.step(decision))
+                || (delivery == Delivery.SHIFTED && deliverShifted(decision, named))) {
             return;
         }
         if (delivery == Delivery.AFTER_HEARTBEAT || (inFlight(from, to).isEmpty() && rng.chance(0.7))) {
@@ -111,6 +123,17 @@ final class ScheduleVariation {
         }
     }
 
+    /** Returns false if the sender has sent no message with the shifted number. */
+    private boolean deliverShifted(Decision decision, MessageRef named) {
+        int from = named.from();
+        // Most changes add or remove messages of a leader.
+        int shift = shifts[from] + (rng.chance(run.leads(from) ? 0.35 : 0.05) ? shiftStep : 0);
+        MessageRef shifted = new MessageRef(from, named.to(), named.kind(), named.ordinal() + shift);
+        boolean applies = named.ordinal() > 0 && shifted.ordinal() > 0 && run.step(decision.about(shifted));
+        shifts[from] = applies ? shift : shifts[from];
+        return applies;
+    }
+
     private @Nullable NetworkMessage choose(List<NetworkMessage> candidates, Delivery delivery) {
         if (candidates.isEmpty()) {
             return null;
@@ -118,7 +141,7 @@ final class ScheduleVariation {
         return switch (delivery) {
             case OLDEST -> candidates.getFirst();
             case ANY -> rng.pick(candidates);
-            case NAMED, NEWEST, AFTER_HEARTBEAT, ALL, AFTER_ROUND_TRIPS -> candidates.getLast();
+            case NAMED, SHIFTED, NEWEST, AFTER_HEARTBEAT, ALL, AFTER_ROUND_TRIPS -> candidates.getLast();
         };
     }
 
