@@ -221,8 +221,7 @@ public final class Conformance {
             } catch (PortCapabilities.Detected e) {
                 current.clusters.forEach(TestCluster::kill);
                 current = ofExisting(e.capabilities());
-                current.reports = new Reports(
-                        current.options, current.runTotals, e.capabilities().notes());
+                
                 current.listen(eventListener);
                 replacement = current;
             }
@@ -305,6 +304,10 @@ public final class Conformance {
     private TestCluster newCluster(Pipe.Launcher nodes) {
         TestCluster cluster = clusterFactory.apply(nodes);
         clusters.add(cluster);
+        PortCapabilities capabilities = cluster.capabilities();
+        if (capabilities != null) {
+            reports = new Reports(options, runTotals, capabilities.notes());
+        }
         return cluster;
     }
 

@@ -254,30 +254,37 @@ public final class Deeds {
      *
      * @param description the message in terms of the trace format
      */
-    public Sent sent(Object message, MessageFields description) {
-        return send(new Sent(message, String.valueOf(description.map().get("to")), description, false));
+    public void sent(Object message, MessageFields description) {
+        effects.add(new Sent(message, String.valueOf(description.map().get("to")), description, false));
     }
 
     /** The server sent a message that is not part of the spec, such as a PreVote. */
-    public Sent sent(Object message, String to) {
-        return send(new Sent(message, to, null, false));
+    public void sent(Object message, String to) {
+        effects.add(new Sent(message, to, null, false));
     }
 
     /**
      * The server sent a message, such as a snapshot, and is to be notified by {@link RaftServer#arrived} or {@link
      * RaftServer#lost}.
      */
-    public Sent sentAndAsks(Object message, MessageFields description) {
-        return send(new Sent(message, String.valueOf(description.map().get("to")), description, true));
+    public void sentAndAsks(Object message, MessageFields description) {
+        effects.add(new Sent(message, String.valueOf(description.map().get("to")), description, true));
     }
 
     /** Like {@link #sentAndAsks(Object, MessageFields)}, for a message that is not part of the spec. */
-    public Sent sentAndAsks(Object message, String to) {
-        return send(new Sent(message, to, null, true));
+    public void sentAndAsks(Object message, String to) {
+        effects.add(new Sent(message, to, null, true));
     }
 
-    private Sent send(Sent sent) {
-        effects.add(sent);
+    /**
+     * The message that was just reported, for adding optional details.
+     *
+     * @throws IllegalStateException if the last effect is no message
+     */
+    public Sent lastSent() {
+        if (effects.isEmpty() || !(effects.getLast() instanceof Sent sent)) {
+            throw new IllegalStateException("call lastSent() right after sent or sentAndAsks");
+        }
         return sent;
     }
 

@@ -1,5 +1,6 @@
 package dev.checkedraft.existing;
 
+import dev.checkedraft.port.AdapterNotes;
 import dev.checkedraft.drive.Adapter;
 import dev.checkedraft.drive.ClusterRun;
 import dev.checkedraft.drive.Count;
@@ -64,7 +65,7 @@ public final class ExistingAdapter implements Adapter {
                         /* reuse= */ true,
                         /* many= */ false,
                         probe.changesVotersOnAppend(),
-                        probe.needsOrderedLinks()),
+                        probe.needsOrderedLinks(), /* replies= */ true, "", AdapterNotes.of(probe.notes()), Map.of()),
                 List.of(),
                 node -> servers.get());
     }

@@ -1,5 +1,6 @@
 package dev.checkedraft.existing;
 
+import java.util.Map;
 import dev.checkedraft.core.Config;
 import dev.checkedraft.core.Entry;
 import dev.checkedraft.core.Message.AppendEntries;
@@ -20,7 +21,7 @@ import java.util.List;
 public interface RaftServer {
     /**
      * Starts the server as a follower. Called at most once per object, and before all other methods except
-     * {@link #abilities}, {@link #changesVotersOnAppend} and {@link #needsOrderedLinks}. If the server acts right after
+     * {@link #abilities}, {@link #changesVotersOnAppend}, {@link #needsOrderedLinks} and {@link #notes}. If the server acts right after
      * its start, for example by electing itself as the only voter, call {@link Deeds#stepped} with the follower state
      * first.
      *
@@ -37,7 +38,7 @@ public interface RaftServer {
     /** Handles a message. It is the object that its sender passed to {@link Deeds#sent(Object, String) Deeds.sent}. */
     void receive(Object message);
 
-    /** A client proposes a value. A server that is not the leader may reject, drop or forward it. */
+    /** A client proposes a value. A server that is not the leader may reject, drop or forward it. To report the reply, keep {@link Deeds#proposal}. */
     void propose(String value);
 
     /**
@@ -74,6 +75,11 @@ public interface RaftServer {
      */
     default boolean needsOrderedLinks() {
         return false;
+    }
+
+    /** Extra text for reports, by the occasion on which it is printed, such as {@code always}. ADAPTERS.md lists the occasions. */
+    default Map<String, String> notes() {
+        return Map.of();
     }
 
     /** The election and commit quorum sizes for this number of voters. */

@@ -30,6 +30,15 @@ public record AdapterNotes(Map<Occasion, String> texts) {
         }
     }
 
+    /** @throws IllegalArgumentException if a key is not the name of an occasion */
+    public static AdapterNotes of(Map<String, String> notes) {
+        try {
+            return read(JsonFields.of(notes, "notes"));
+        } catch (ProtocolException e) {
+            throw new IllegalArgumentException(e.getMessage(), e);
+        }
+    }
+
     static AdapterNotes read(JsonFields notes) throws ProtocolException {
         notes.only(Stream.of(Occasion.values()).map(Occasion::label).toList());
         Map<Occasion, String> texts = new EnumMap<>(Occasion.class);

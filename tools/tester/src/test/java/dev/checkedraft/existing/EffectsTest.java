@@ -1,5 +1,6 @@
 package dev.checkedraft.existing;
 
+import java.util.Map;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertThrows;
 import static org.junit.jupiter.api.Assertions.assertTrue;
@@ -116,8 +117,8 @@ class EffectsTest {
         @Override
         void send(Message message) {
             if (message instanceof AppendEntriesResponse m) {
-                did.sent(m, MessageFields.appendEntriesResponse(0, m.from(), m.to(), m.success(), m.matchIndex()))
-                        .requestTerm(givesRequestTerm ? term : 0)
+                did.sent(m, MessageFields.appendEntriesResponse(0, m.from(), m.to(), m.success(), m.matchIndex()));
+ did.lastSent().requestTerm(givesRequestTerm ? term : 0)
                         .text("call 7");
             } else {
                 super.send(message);
@@ -133,6 +134,17 @@ class EffectsTest {
         assertEquals(
                 ConformReport.Verdict.DOES_NOT_CONFORM,
                 replay(() -> new UndatedResponses(false), ELECTS_AND_COMMITS).verdict());
+    }
+
+    @Test
+    void javaAdapterGivesNotes() {
+        Supplier<RaftServer> servers = () -> new ScriptedServer() {
+            @Override
+            public Map<String, String> notes() {
+                return Map.of("always", "Leases are off.");
+            }
+        };
+        assertTrue(replay(servers, ELECTS_AND_COMMITS).details().contains("Leases are off."));
     }
 
     @Test
