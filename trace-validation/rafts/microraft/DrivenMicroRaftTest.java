@@ -9,6 +9,7 @@ import dev.checkedraft.conform.Conformance;
 import dev.checkedraft.conform.ScheduleCoverage;
 import dev.checkedraft.conform.ScheduleGenerator;
 import dev.checkedraft.drive.Level;
+import dev.checkedraft.examples.ClientAnswersCheck;
 import dev.checkedraft.examples.ExampleSchedules;
 import dev.checkedraft.examples.ReportedFieldsCheck;
 import dev.checkedraft.examples.RestoreSchedule;
@@ -50,6 +51,18 @@ class DrivenMicroRaftTest {
     @Tag("saved")
     void snapshotsRestoreStateMachine(RestoreSchedule schedule) {
         schedule.check(DrivenMicroRaft::new);
+    }
+
+    @Test
+    @Tag("saved")
+    void repliesAreChecked() {
+        ClientAnswersCheck.checkReplies(DrivenMicroRaft::new);
+    }
+
+    @Test
+    @Tag("saved")
+    void readResultsAreChecked() {
+        ClientAnswersCheck.checkReadResults(DrivenMicroRaft::new, ConformOptions.DEFAULT);
     }
 
     @Test
