@@ -23,8 +23,13 @@ final class JRaftMachine extends StateMachineAdapter {
     private final Queue<Applied> unreported = new ConcurrentLinkedQueue<>();
     private volatile @Nullable RaftException error = null;
 
-    /** Used only by the state machine's own thread. */
-    private long digest = 1;
+    /** Written only by the state machine's own thread. */
+    private volatile long digest = 1;
+
+    /** The current hash, which is what a read returns. */
+    String contents() {
+        return Long.toHexString(digest);
+    }
 
     /** Reports the values that were applied since the last call. */
     void report(Deeds did) {
@@ -43,8 +48,13 @@ final class JRaftMachine extends StateMachineAdapter {
     public void onApply(Iterator entries) {
         for (; entries.hasNext(); entries.next()) {
             String value = JRaftTraceMessages.text(entries.getData());
-            digest = 31 * digest + value.hashCode();
-            unreported.add(new Applied(entries.getIndex(), value, Long.toHexString(digest)));
+            long next = 31 * digest + value.hashCode();
+            digest = next;
+            unreported.add(new Applied(entries.getIndex(), value, contents()));
+            Closure client = entries.done();
+            if (client != null) {
+                client.run(Status.OK());
+            }
         }
     }
 
@@ -52,7 +62,7 @@ final class JRaftMachine extends StateMachineAdapter {
     public void onSnapshotSave(SnapshotWriter writer, Closure done) {
         writer.addFile(
                 JRaftSnapshots.FILE,
-                LocalFileMeta.newBuilder().setChecksum(Long.toHexString(digest)).build());
+                LocalFileMeta.newBuilder().setChecksum(contents()).build());
         done.run(Status.OK());
     }
 

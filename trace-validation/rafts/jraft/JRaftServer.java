@@ -49,7 +49,13 @@ import org.checkerframework.checker.nullness.qual.Nullable;
  *
  * <p>The adapter replaces the storage, transport, timers and thread pools. Each store call is one write, fsynced
  * immediately, and term and vote are written together. The state machine is a hash of the applied values, which a
- * snapshot stores as the checksum of its only file. The adapter makes these choices of its own:
+ * snapshot stores as the checksum of its only file.
+ *
+ * <p>A write's reply comes from its task's closure, and a read returns the state machine's contents when its closure
+ * runs. No error is a rejection: the library fails a task with {@code EPERM} both before and after appending it, and
+ * documents no status as final.
+ *
+ * <p>The adapter makes these choices of its own:
  *
  * <ul>
  *   <li>Leases are always expired, and a leader steps down later than it normally would.
@@ -112,8 +118,8 @@ final class JRaftServer implements RaftServer {
     /** A leader's requests, to send at the end of the step in a fixed order: several threads create them. */
     private final List<Outgoing> outgoing = new ArrayList<>();
 
-    /** Each reports a read that the node has answered in this step. They run after its state is reported. */
-    private final List<Runnable> readAnswers = new ArrayList<>();
+    /** Each reports a write or a read that the node has answered in this step. They run after its state is reported. */
+    private final List<Runnable> answers = new ArrayList<>();
 
     /** The reads that have arrived, from clients or from followers. */
     private final Set<String> reads = new HashSet<>();
@@ -206,7 +212,12 @@ final class JRaftServer implements RaftServer {
 
     @Override
     public void propose(String value) {
-        Task task = new Task(ByteBuffer.wrap(value.getBytes(StandardCharsets.UTF_8)), null);
+        String id = did.proposal();
+        Task task = new Task(ByteBuffer.wrap(value.getBytes(StandardCharsets.UTF_8)), status -> {
+            if (status.isOk()) {
+                afterStep(() -> did.committed(id));
+            }
+        });
         step(() -> node.apply(task));
     }
 
@@ -233,7 +244,8 @@ final class JRaftServer implements RaftServer {
             @Override
             public void run(Status status, long index, byte[] context) {
                 if (status.isOk()) {
-                    afterStep(() -> did.read(TraceAction.ANSWER_READ, name));
+                    String contents = machine.contents();
+                    afterStep(() -> did.read(TraceAction.ANSWER_READ, name, contents));
                 }
             }
         };
@@ -269,9 +281,9 @@ final class JRaftServer implements RaftServer {
         }
     }
 
-    private void afterStep(Runnable readAnswer) {
+    private void afterStep(Runnable answer) {
         synchronized (lock) {
-            readAnswers.add(readAnswer);
+            answers.add(answer);
         }
     }
 
@@ -351,8 +363,8 @@ final class JRaftServer implements RaftServer {
         run(handle);
         did.stepped(state());
         synchronized (lock) {
-            readAnswers.forEach(Runnable::run);
-            readAnswers.clear();
+            answers.forEach(Runnable::run);
+            answers.clear();
         }
     }
 

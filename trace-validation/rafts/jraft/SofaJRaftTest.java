@@ -2,6 +2,7 @@ package jraft;
 
 import dev.checkedraft.conform.ConformOptions;
 import dev.checkedraft.conform.Conformance;
+import dev.checkedraft.examples.ClientAnswersCheck;
 import dev.checkedraft.examples.ExampleSchedules;
 import dev.checkedraft.examples.ReportedFieldsCheck;
 import dev.checkedraft.examples.RestoreSchedule;
@@ -56,6 +57,18 @@ class SofaJRaftTest {
     @Tag("saved")
     void snapshotsRestoreStateMachine(RestoreSchedule schedule) {
         schedule.check(JRaftServer::new);
+    }
+
+    @Test
+    @Tag("saved")
+    void repliesAreChecked() {
+        ClientAnswersCheck.checkReplies(JRaftServer::new);
+    }
+
+    @Test
+    @Tag("saved")
+    void readResultsAreChecked() {
+        ClientAnswersCheck.checkReadResults(JRaftServer::new, ConformOptions.DEFAULT);
     }
 
     @Test
