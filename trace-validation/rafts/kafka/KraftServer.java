@@ -54,6 +54,9 @@ import org.checkerframework.checker.nullness.qual.Nullable;
  * is one write, fsynced when the library flushes. Term and vote are written together and fsynced immediately. Storing a
  * snapshot and then deleting its entries are two writes, each fsynced immediately. The state machine is a hash of the
  * applied values, which is the only data record of each snapshot.
+ *
+ * <p>A write is rejected if {@code prepareAppend} throws {@code NotLeaderException}. Otherwise the listener, {@link
+ * KraftStateMachine}, acknowledges it. The library has no reads.
  */
 final class KraftServer implements RaftServer, Time, NetworkChannel, RaftMessageQueue, ExpirationService {
     private static final String CLUSTER = "cluster";
@@ -196,6 +199,9 @@ final class KraftServer implements RaftServer, Time, NetworkChannel, RaftMessage
 
     @Override
     public void receive(Object message) {
+        if (message instanceof Request request && request.from.equals(name)) {
+            return; // Lost: a server without a leader fetches from any bootstrap server, which may be itself.
+        }
         if (message instanceof Request request && request.data instanceof ApiVersionsRequestData) {
             answer(request, KraftVoters.apiVersions());
         } else if (message instanceof Request request) {
@@ -235,15 +241,15 @@ final class KraftServer implements RaftServer, Time, NetworkChannel, RaftMessage
 
     @Override
     public void propose(String value) {
-        if (client.quorum().isLeader()) {
-            try {
-                client.prepareAppend(client.quorum().epoch(), List.of(value));
-                client.schedulePreparedAppend();
-            } catch (NotLeaderException e) {
-                // The leader is about to resign.
-            }
-            work();
+        int epoch = client.quorum().epoch();
+        try {
+            machine.awaitCommit(did.proposal(), epoch, client.prepareAppend(epoch, List.of(value)));
+        } catch (NotLeaderException e) {
+            did.rejected(did.proposal());
+            return;
         }
+        client.schedulePreparedAppend();
+        work();
     }
 
     /** Makes the leader resign. KRaft does not choose the successor. */

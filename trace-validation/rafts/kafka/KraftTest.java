@@ -6,6 +6,7 @@ import static org.junit.jupiter.api.Assertions.fail;
 import dev.checkedraft.conform.ConformOptions;
 import dev.checkedraft.conform.ConformReport;
 import dev.checkedraft.conform.Conformance;
+import dev.checkedraft.examples.ClientAnswersCheck;
 import dev.checkedraft.examples.ExampleSchedules;
 import dev.checkedraft.examples.ReportedFieldsCheck;
 import dev.checkedraft.examples.RestoreSchedule;
@@ -110,6 +111,12 @@ class KraftTest {
     @Tag("saved")
     void snapshotsRestoreStateMachine(RestoreSchedule schedule) {
         schedule.check(KraftServer::new);
+    }
+
+    @Test
+    @Tag("saved")
+    void repliesAreChecked() {
+        ClientAnswersCheck.checkReplies(KraftServer::new);
     }
 
     @Test
