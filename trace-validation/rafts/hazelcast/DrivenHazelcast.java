@@ -6,6 +6,9 @@ import static com.hazelcast.cp.internal.raft.MembershipChangeMode.REMOVE;
 import com.hazelcast.config.cp.RaftAlgorithmConfig;
 import com.hazelcast.cp.CPGroupId;
 import com.hazelcast.cp.CPMember;
+import com.hazelcast.cp.exception.CannotReplicateException;
+import com.hazelcast.cp.exception.LeaderDemotedException;
+import com.hazelcast.cp.exception.NotLeaderException;
 import com.hazelcast.cp.internal.RaftGroupId;
 import com.hazelcast.cp.internal.raft.QueryPolicy;
 import com.hazelcast.cp.internal.raft.impl.RaftEndpoint;
@@ -60,6 +63,10 @@ import org.checkerframework.checker.nullness.qual.Nullable;
  * is one write, fsynced when the library flushes. Term and vote are written together and fsynced immediately. The state
  * machine is a hash of the applied values, which is part of each snapshot.
  *
+ * <p>Replies and read results come from the futures of {@code replicate} and {@code query}. Hazelcast marks the errors
+ * that leave the outcome unknown as {@code IndeterminateOperationState}. Its other errors for a write are rejections: it
+ * retries after them even in the mode that {@code CPSubsystemConfig} documents as at-most-once.
+ *
  * <p>The library has no learners or single-member groups: a lone member never starts an election ({@code PreVoteTask},
  * line 58).
  */
@@ -85,7 +92,7 @@ final class DrivenHazelcast implements RaftServer, RaftIntegration {
     private record Due(long at, long order, Runnable task) {}
 
     /** A client's read. */
-    record Query(String read) {}
+    record Query() {}
 
     /** A leader's message, with the last read that the leader had received. */
     private record MessageWithRead(Object message, String read) {}
@@ -207,7 +214,24 @@ final class DrivenHazelcast implements RaftServer, RaftIntegration {
 
     @Override
     public void propose(String value) {
-        work(raft.replicate(value));
+        String id = did.proposal();
+        CompletableFuture<?> reply = raft.replicate(value);
+        // Without an executor, Hazelcast's futures run their callbacks on a thread pool.
+        work(reply.whenCompleteAsync(
+                (_, error) -> {
+                    if (error == null) {
+                        did.committed(id);
+                    } else if (isRejection(error)) {
+                        did.rejected(id);
+                    }
+                },
+                Runnable::run));
+    }
+
+    private static boolean isRejection(Throwable error) {
+        return error instanceof NotLeaderException
+                || error instanceof CannotReplicateException
+                || error instanceof LeaderDemotedException;
     }
 
     @Override
@@ -262,11 +286,13 @@ final class DrivenHazelcast implements RaftServer, RaftIntegration {
 
     @Override
     public void read(String name) {
-        Query query = new Query(name);
+        Query query = new Query();
         if (!isLost.test(query, raft.state())) {
             lastRead = name;
             did.read(TraceAction.START_READ, name);
-            work(raft.query(query, QueryPolicy.LINEARIZABLE));
+            CompletableFuture<?> answer = raft.query(query, QueryPolicy.LINEARIZABLE);
+            work(answer.thenAcceptAsync(
+                    contents -> did.read(TraceAction.ANSWER_READ, name, (String) contents), Runnable::run));
         }
     }
 
@@ -357,13 +383,11 @@ final class DrivenHazelcast implements RaftServer, RaftIntegration {
 
     @Override
     public Object runOperation(Object operation, long index) {
-        if (operation instanceof Query query) {
-            did.read(TraceAction.ANSWER_READ, query.read);
-        } else {
+        if (!(operation instanceof Query)) {
             digest = 31 * digest + operation.hashCode();
             did.applied(index, String.valueOf(operation), Long.toHexString(digest));
         }
-        return operation;
+        return Long.toHexString(digest);
     }
 
     @Override

@@ -6,6 +6,7 @@ import com.hazelcast.cp.internal.raft.impl.dto.AppendSuccessResponse;
 import com.hazelcast.cp.internal.raft.impl.state.RaftState;
 import dev.checkedraft.conform.ConformOptions;
 import dev.checkedraft.conform.Conformance;
+import dev.checkedraft.examples.ClientAnswersCheck;
 import dev.checkedraft.examples.ExampleSchedules;
 import dev.checkedraft.examples.RestoreSchedule;
 import dev.checkedraft.port.Extra;
@@ -38,6 +39,18 @@ class HazelcastTest {
     @Tag("saved")
     void snapshotsRestoreStateMachine(RestoreSchedule schedule) {
         schedule.check(() -> new DrivenHazelcast((input, state) -> false));
+    }
+
+    @Test
+    @Tag("saved")
+    void repliesAreChecked() {
+        ClientAnswersCheck.checkReplies(() -> new DrivenHazelcast((input, state) -> false));
+    }
+
+    @Test
+    @Tag("saved")
+    void readResultsAreChecked() {
+        ClientAnswersCheck.checkReadResults(() -> new DrivenHazelcast((input, state) -> false), ConformOptions.DEFAULT);
     }
 
     @Test
