@@ -49,6 +49,9 @@ import org.jgroups.util.Runner;
  * snapshot, so that they behave as in the default {@code FileBasedLog}. Each store call is one write, fsynced
  * immediately. The state machine is a hash of the applied values, and their number, which are part of each snapshot.
  *
+ * <p>Replies and read results come from the futures of {@code setAsync} and {@code getAsync}. No error is a rejection:
+ * the library fails a write with the same "not the leader" exception before and after appending it.
+ *
  * <p>Most random runs hit a known bug, which would mask a rarer one. With membership changes, a few runs are undecided
  * because too many spec states are consistent with them. A run may also remain leaderless because a server that is
  * unaware of its removal keeps running elections. That is not counted as a bug: the library would declare another
@@ -57,6 +60,9 @@ import org.jgroups.util.Runner;
 final class DrivenJGroups implements RaftServer, StateMachine {
     /** How long a candidate waits for votes, in ticks. */
     private static final int VOTE_TICKS = 5;
+
+    /** The command of a read. No proposed value equals it. */
+    private static final String READ = "\0";
 
     static {
         // As in production: the library's own assertions would prevent the steps to be checked.
@@ -275,7 +281,8 @@ final class DrivenJGroups implements RaftServer, StateMachine {
     public void propose(String value) {
         if (raft.isLeader()) {
             byte[] bytes = value.getBytes(UTF_8);
-            work(raft.setAsync(bytes, 0, bytes.length, null));
+            String id = did.proposal();
+            work(raft.setAsync(bytes, 0, bytes.length, null).thenRun(() -> did.committed(id)));
         }
     }
 
@@ -322,9 +329,10 @@ final class DrivenJGroups implements RaftServer, StateMachine {
     public void read(String name) {
         lastRead = name;
         did.read(TraceAction.START_READ, name);
-        byte[] bytes = ("\0" + name).getBytes(UTF_8);
+        byte[] bytes = READ.getBytes(UTF_8);
         try {
-            work(raft.getAsync(bytes, 0, bytes.length, null));
+            work(raft.getAsync(bytes, 0, bytes.length, null)
+                    .thenAccept(contents -> did.read(TraceAction.ANSWER_READ, name, new String(contents, UTF_8))));
         } catch (Exception e) {
             throw new IllegalStateException(e);
         }
@@ -344,13 +352,11 @@ final class DrivenJGroups implements RaftServer, StateMachine {
     @Override
     public byte[] apply(byte[] data, int offset, int length, boolean answers) {
         String text = JGroupsTraceFields.text(data, offset, length);
-        if (text.startsWith("\0")) {
-            did.read(TraceAction.ANSWER_READ, text.substring(1));
-        } else {
+        if (!text.equals(READ)) {
             digest = 31 * digest + text.hashCode();
             did.applied(++applied, text, Long.toHexString(digest));
         }
-        return data;
+        return Long.toHexString(digest).getBytes(UTF_8);
     }
 
     @Override

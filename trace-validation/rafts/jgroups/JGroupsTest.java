@@ -1,11 +1,15 @@
 package jgroups;
 
+import dev.checkedraft.conform.ConformOptions;
+import dev.checkedraft.examples.ClientAnswersCheck;
 import dev.checkedraft.examples.ExampleSchedules;
 import dev.checkedraft.examples.RestoreSchedule;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.util.List;
+import java.util.Set;
 import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.EnumSource;
 import org.junit.jupiter.params.provider.MethodSource;
@@ -28,5 +32,19 @@ class JGroupsTest {
     @Tag("saved")
     void snapshotsRestoreStateMachine(RestoreSchedule schedule) {
         schedule.check(DrivenJGroups::new);
+    }
+
+    @Test
+    @Tag("saved")
+    void repliesAreChecked() {
+        ClientAnswersCheck.checkReplies(DrivenJGroups::new);
+    }
+
+    @Test
+    @Tag("saved")
+    void readResultsAreChecked() {
+        // The library confirms no read, as stale-read.schedule shows.
+        ClientAnswersCheck.checkReadResults(
+                DrivenJGroups::new, ConformOptions.DEFAULT.withKnown(Set.of("ReadsAreCurrent")));
     }
 }
