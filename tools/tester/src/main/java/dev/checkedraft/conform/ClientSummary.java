@@ -68,7 +68,7 @@ record ClientSummary(RunCounts counts) {
         addRest(
                 lines,
                 results - counts.get(Count.CHECKED_READ_RESULTS),
-                "read results, because no server reported the contents at the indexes that they may reflect");
+                "read results, because they may reflect an index whose contents, or whose time of commit, are unknown");
     }
 
     private String share(Count part, long all, String things) {

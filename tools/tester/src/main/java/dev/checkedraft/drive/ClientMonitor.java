@@ -146,10 +146,10 @@ public final class ClientMonitor {
     }
 
     /** Checks the contents that a read returned. */
-    void onReadResult(DrivenNode node, String read, String contents) {
+    void onReadResult(DrivenNode node, String read, long readIndex, String contents) {
         context.count(Count.READ_RESULTS);
         context.history().answered(read, Claim.READ_RESULT);
-        reads.onResult(node.name, read, contents, smallestCommitQuorum(node));
+        reads.onResult(node.name, read, contents, smallestCommitQuorum(node), Math.max(readIndex, node.commitIndex()));
     }
 
     /** Whether a reply or a read result can be judged only once a later proposal is applied. */

@@ -333,7 +333,7 @@ public final class RunMonitor {
             context.count(Count.ANSWERED_READS);
         }
         if (returned != null && !isStale) {
-            clients.onReadResult(node, read, returned);
+            clients.onReadResult(node, read, readIndex, returned);
         }
         if (isStale) {
             context.history().answeredStale(read);

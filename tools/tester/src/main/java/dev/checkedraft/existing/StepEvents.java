@@ -306,7 +306,7 @@ final class StepEvents {
 
     /** Detects stale reads after a restart has lowered the commit index, which the trace does not show. */
     private void checkNotStaleAfterRestart(Told read, StateFields lastState) {
-        if (read.event().answersRead() && states.readMissesForgottenCommits(lastState)) {
+        if (read.event().answersRead() && states.readMissesForgottenCommits(lastState, read.contents() != null)) {
             long forgotten = states.forgottenCommits(lastState);
             long commit = ReportedState.of(lastState).commitIndex();
             throw specChecker.staleRead(

@@ -136,12 +136,12 @@ final class TracedStates {
     }
 
     /**
-     * Whether a read in this state misses entries that the trace shows as committed, because a restart has lost them. A
-     * follower may serve a read from the state machine that it has restored. A leader normally commits in its term first,
-     * so it needs evidence of such a state machine.
+     * Whether a read in this state misses entries that the trace shows as committed, because a restart has lost them. The read
+     * may come from a restored state machine. That excuses it if a write gives evidence of one, or if a follower reports the
+     * read's contents, which are then checked instead.
      */
-    boolean readMissesForgottenCommits(StateFields reported) {
-        long mayHaveApplied = ReportedState.of(reported).leads() ? restoredFromOwnRecord : restored;
+    boolean readMissesForgottenCommits(StateFields reported, boolean hasContents) {
+        long mayHaveApplied = hasContents && !ReportedState.of(reported).leads() ? restored : restoredFromOwnRecord;
         return forgottenCommits(reported) > 0 && mayHaveApplied < minCommitIndex;
     }
 

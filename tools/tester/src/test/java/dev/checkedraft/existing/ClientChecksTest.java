@@ -142,6 +142,11 @@ class ClientChecksTest {
                         "WrongRead",
                         true,
                         reading + "propose n1 v1\n" + N1_COMMITS + "propose n1 w40\n" + confirmed),
+                new Script(
+                        "ENCODES_VALUES BUG_READS_UNCOMMITTED",
+                        "WrongRead",
+                        true,
+                        reading + "propose n1 v1\n" + N1_COMMITS + "propose n1 w40\n" + confirmed),
                 // The write is acknowledged, and applied only by the tick after the read.
                 new Script(
                         "REPLIES_BEFORE_APPLY BUG_READS_BEFORE_APPLY",
@@ -197,7 +202,7 @@ class ClientChecksTest {
                     .totals()
                     .counts();
             assertEquals(
-                    List.of(3L, 1L, 1L, 2L, 3L),
+                    List.of(3L, 1L, 1L, 2L, isDescribed ? 3L : 1L),
                     Stream.of(
                                     "proposals",
                                     "committedProposals",
@@ -207,6 +212,31 @@ class ClientChecksTest {
                             .map(counts::get)
                             .toList());
         }
+    }
+
+    @Test
+    void readMayReflectDuplicatedWriteThatIsNotAppliedYet() {
+        String forwards = "deliver n2 n1 RequestVote -1\nheartbeat n1\n" + N1_COMMITS;
+        ConformReport report = replay(
+                        traits("FORWARDS REPLIES_BEFORE_APPLY READS_FROM_LOG", false),
+                        "nodes 3\nwith reads\nrequire all\n" + N1_LEADS + N1_COMMITS + "propose n2 v16\n" + forwards
+                                + "heartbeat n1\n" + N1_COMMITS + "propose n1 v3\n" + N1_COMMITS + "tick n1\n" + forwards
+                                + "read n1\n" + N1_COMMITS + "tick n1")
+                .mustConform();
+        assertEquals(1, report.totals().counts().get("checkedReadResults"));
+    }
+
+    /** The new leader has the rejected entry, and the run ends before it commits that entry. */
+    @Test
+    void rejectionIsNotCheckedWhileItsEntryCanStillBeCommitted() {
+        Map<String, Long> counts = replay(
+                        traits("BUG_REJECTS_ON_STEP_DOWN", true),
+                        "nodes 3\nrequire all\n" + N1_LEADS + "propose n1 x\ndeliver n1 n2 AppendEntries -1\n"
+                                + N2_TAKES_OVER + "deliver n2 n1 RequestVote -1")
+                .mustConform()
+                .totals()
+                .counts();
+        assertEquals(List.of(1L, 0L), List.of(counts.get("rejectedWrites"), counts.get("checkedReplies")));
     }
 
     static Stream<Set<Trait>> correctDesigns() {

@@ -1,5 +1,7 @@
 package dev.checkedraft.drive.client;
 
+import java.util.stream.Stream;
+import java.util.Iterator;
 import dev.checkedraft.core.Entry;
 import dev.checkedraft.core.LogChange;
 import dev.checkedraft.core.Voters;
@@ -29,10 +31,9 @@ import org.checkerframework.checker.nullness.qual.Nullable;
 public final class Proposals {
     private final Map<String, Proposal> byId = new HashMap<>();
     private final Map<String, ValueHistory> byValue = new HashMap<>();
-    private final Set<Proposal> rejected = new HashSet<>();
 
-    /** By value, the proposals that are neither rejected nor the owner of an entry. */
-    private final Map<String, Set<Proposal>> unplaced = new HashMap<>();
+    /** The entry that was appended for a proposal, where that is certain. */
+    private final Map<Proposal, Position> ownEntries = new HashMap<>();
 
     /** By server number, what each server can know. A crash removes nothing, since the disk may have kept it. */
     private final Knowledge[] knowledge;
@@ -58,9 +59,6 @@ public final class Proposals {
     /** The proposals that may be in an applied text that no client proposed, such as an encoded value. */
     private Knowledge perhapsEncoded = Knowledge.NONE;
 
-    /** By value, the proposals that a durable state machine may have applied just before a crash, without reporting it. */
-    private final Map<String, Knowledge> perhapsApplied = new HashMap<>();
-
     /** @param commitRule says whether the Commit rule would now let a server apply the entry at a position */
     public Proposals(int nodes, Voters initialVoters, Function<Position, Permission> commitRule) {
         this.commitRule = commitRule;
@@ -78,7 +76,8 @@ public final class Proposals {
         ValueHistory history = byValue.computeIfAbsent(value, _ -> new ValueHistory());
         history.proposals.add(proposal);
         history.scheduled += isScheduled ? 1 : 0;
-        unplaced(value).add(proposal);
+        history.accepted.add(proposal);
+        history.unplaced.add(proposal);
         knowledge[node] = knowledge[node].with(proposal);
         arriving = proposal;
         return proposal;
@@ -108,27 +107,33 @@ public final class Proposals {
             if (voters != null) {
                 voters.sets().forEach(set -> voterCounts.add(set.size()));
             } else if (history != null && !history.logged.containsKey(position)) {
-                hasLoggedValues = true;
-                history.logged.put(position, new ValueHistory.Logged(knowledge[number], takeOwner(number, entry)));
+                addLogged(history, position, number);
             } else if (history == null && !node.isWitness() && otherEntries.add(position)) {
                 mayHideLoggedValues |= mayHideValue(node.log(), position, entry.value());
             }
         }
     }
 
-    /** The arriving proposal, if a new entry has its value and the server can know of no other that still needs an entry. */
-    private @Nullable Proposal takeOwner(int node, Entry entry) {
-        Proposal proposal = arriving;
-        Set<Proposal> waiting = unplaced(entry.value());
-        boolean isOwner = proposal != null
-                && proposal.node() == node
-                && waiting.stream().allMatch(other -> other.equals(proposal) || !knowledge[node].includes(other))
-                && waiting.remove(proposal);
-        return isOwner ? proposal : null;
+    private void addLogged(ValueHistory history, Position position, int node) {
+        hasLoggedValues = true;
+        Proposal owner = takeOwner(history, node);
+        if (owner != null) {
+            ownEntries.put(owner, position);
+        }
+        history.logged.put(position, new ValueHistory.Logged(knowledge[node], owner));
+        history.loggedAt.merge(position.index(), 1, Integer::sum);
+        history.inLog = history.inLog.with(knowledge[node]);
+        history.unconfirmed.add(position);
     }
 
-    private Set<Proposal> unplaced(String value) {
-        return unplaced.computeIfAbsent(value, _ -> new LinkedHashSet<>());
+    /** The arriving proposal, if a new entry has its value and the server can know of no other that still needs an entry. */
+    private @Nullable Proposal takeOwner(ValueHistory history, int node) {
+        Proposal proposal = arriving;
+        boolean isOwner = proposal != null
+                && proposal.node() == node
+                && history.unplaced.stream().allMatch(other -> other.equals(proposal) || !knowledge[node].includes(other))
+                && history.unplaced.remove(proposal);
+        return isOwner ? proposal : null;
     }
 
     /** Whether an entry that is no proposed value may hold one. The first entry of a term is presumably a no-op. */
@@ -157,19 +162,15 @@ public final class Proposals {
     /** The owner of an applied entry, if the applier's log has the only entry with that value and index. */
     private static @Nullable Proposal owner(ValueHistory history, List<Entry> log, long index) {
         ValueHistory.Logged own = index <= log.size() ? history.logged.get(Position.in(log, (int) index)) : null;
-        boolean isOnlyEntry = own != null
-                && history.logged.keySet().stream()
-                                .filter(position -> position.index() == index)
-                                .count()
-                        == 1;
-        return own != null && isOnlyEntry ? own.owner() : null;
+        return own != null && history.loggedAt.getOrDefault(index, 0) == 1 ? own.owner() : null;
     }
 
     /** A crash has kept a server from reporting that it applied a value, which its state machine may have stored. */
     public void onInterruptedApply(int node, long index, String value) {
         if (!value.isEmpty() && !appliedIndexes.contains(index)) {
-            if (byValue.containsKey(value)) {
-                perhapsApplied.merge(value, knowledge[node], Knowledge::with);
+            ValueHistory history = byValue.get(value);
+            if (history != null) {
+                history.mayBeAppliedUnreported = true;
             } else {
                 perhapsEncoded = perhapsEncoded.with(knowledge[node]);
             }
@@ -177,8 +178,8 @@ public final class Proposals {
     }
 
     void onReject(Proposal proposal) {
-        rejected.add(proposal);
-        unplaced(proposal.value()).remove(proposal);
+        history(proposal.value()).accepted.remove(proposal);
+        history(proposal.value()).unplaced.remove(proposal);
     }
 
     // Queries ---------------------------------------------------------------------------------------------------------
@@ -221,18 +222,16 @@ public final class Proposals {
         return history == null ? new ValueHistory() : history;
     }
 
-    Collection<ValueHistory> histories() {
-        return byValue.values();
+    /** The entry that was appended for a proposal; null if no entry is certainly its own. */
+    @Nullable
+    Position ownEntry(Proposal proposal) {
+        return ownEntries.get(proposal);
     }
 
-    boolean isRejected(Proposal proposal) {
-        return rejected.contains(proposal);
-    }
-
-    /** Whether a state machine may have applied a proposal without reporting its value. */
-    boolean mayBeAppliedUnseen(Proposal proposal) {
-        return perhapsEncoded.includes(proposal)
-                || perhapsApplied.getOrDefault(proposal.value(), Knowledge.NONE).includes(proposal);
+    /** Whether a state machine may have applied any proposal of a value without reporting that value. */
+    boolean mayBeAppliedUnseen(String value) {
+        ValueHistory history = history(value);
+        return history.mayBeAppliedUnreported || history.proposals.stream().limit(1).anyMatch(perhapsEncoded::includes);
     }
 
     /** The names of the servers that can know of a proposal. No other server can have its entry. */
@@ -267,18 +266,58 @@ public final class Proposals {
         return commitRule.apply(position);
     }
 
-    /** For each value, how many entries with it may be committed by now although no server has applied them. */
-    Map<String, Long> unappliedCommits(int quorum) {
+    /**
+     * Whether the Commit rule allows {@code count} entries with the proposal's value, of which one can hold the proposal. An
+     * entry that was allowed once is not examined again.
+     */
+    boolean hasAllowedEntries(Proposal proposal, int count) {
+        ValueHistory history = history(proposal.value());
+        Iterator<Position> positions = history.unconfirmed.iterator();
+        while (!history.inAllowedEntries.includes(proposal) || history.logged.size() - history.unconfirmed.size() < count) {
+            if (!positions.hasNext()) {
+                return false;
+            }
+            Position position = positions.next();
+            ValueHistory.Logged entry = history.logged.get(position);
+            if (entry != null && mayApply(position) != Permission.DENIED) {
+                positions.remove();
+                history.inAllowedEntries = history.inAllowedEntries.with(entry.knowledge());
+            }
+        }
+        return true;
+    }
+
+    /** The highest index at which a client's value may be committed by now; {@code MAX_VALUE} if the logs do not show that. */
+    long lastPossibleCommit() {
+        return areLogsVerbatim()
+                ? byValue.values().stream()
+                        .flatMap(this::possibleCommits)
+                        .mapToLong(Position::index)
+                        .max()
+                        .orElse(0)
+                : Long.MAX_VALUE;
+    }
+
+    private Stream<Position> possibleCommits(ValueHistory history) {
+        return history.logged.keySet().stream().filter(position -> mayApply(position) != Permission.DENIED);
+    }
+
+    /**
+     * For each value, how many entries with it may be committed by now although no server has applied them.
+     *
+     * @param expectsMore whether a server knows of committed entries that none has applied. Without described logs, any
+     *     proposal may then be committed a second time
+     */
+    Map<String, Long> unappliedCommits(int quorum, boolean expectsMore) {
         Map<String, Long> unapplied = new HashMap<>();
         byValue.forEach((value, history) -> {
-            long entries = history.proposals.stream()
-                    .filter(proposal ->
-                            !isRejected(proposal) && informedOf(proposal).size() >= quorum)
+            long entries = history.accepted.stream()
+                    .filter(proposal -> informedOf(proposal).size() >= quorum)
                     .count();
             if (entries > 0 && areLogsVerbatim()) {
-                entries = history.logged.keySet().stream()
-                        .filter(position -> mayApply(position) != Permission.DENIED)
-                        .count();
+                entries = possibleCommits(history).count();
+            } else if (entries > 0 && expectsMore) {
+                entries = Long.MAX_VALUE;
             }
             if (entries > history.applied.size()) {
                 unapplied.put(value, entries - history.applied.size());

@@ -35,8 +35,10 @@ public final class ReadResultCheck {
         final Start start;
         /** By value, the number of entries that may have been committed at the answer, and that are still not applied. */
         Map<String, Long> awaited = Map.of();
-        /** The last index that may have been committed at the answer; {@code MAX_VALUE} while entries are awaited. */
+        /** The last index that may have been committed at the answer; {@code MAX_VALUE} while that is unknown. */
         long limit = Long.MAX_VALUE;
+        /** Whether an encoded value was applied since the answer, so that the limit will stay unknown. */
+        boolean isIncomparable = false;
         /** The index that this read and all reads answered earlier certainly reflect; valid once the result is settled. */
         long floor = 0;
 
@@ -61,6 +63,9 @@ public final class ReadResultCheck {
 
     private long checked = 0;
 
+    /** The highest index that any server has applied. */
+    private long lastIndex = 0;
+
     /** The contents after each applied index; null for a value without contents. A no-op without contents changes nothing. */
     private final NavigableMap<Long, @Nullable String> contentsAt = new TreeMap<>();
 
@@ -78,8 +83,13 @@ public final class ReadResultCheck {
         starts.put(read, new Start(valueIndex, replies.acknowledged(), results.size()));
     }
 
-    /** A server answers a read with these contents. No fewer servers than {@code quorum} can commit an entry. */
-    public void onResult(String server, String read, String contents, int quorum) {
+    /**
+     * A server answers a read with these contents.
+     *
+     * @param quorum no fewer servers can commit an entry
+     * @param claimed the server's commit index or the read's index, whichever is higher
+     */
+    public void onResult(String server, String read, String contents, int quorum, long claimed) {
         Start start = starts.get(read);
         if (start == null) {
             return;
@@ -88,14 +98,10 @@ public final class ReadResultCheck {
         results.add(result);
         settle();
         if (settled < results.size()) {
-            result.awaited = proposals.unappliedCommits(quorum);
-            result.limit = result.awaited.isEmpty() ? lastIndex() : Long.MAX_VALUE;
+            result.awaited = proposals.unappliedCommits(quorum, claimed > lastIndex);
+            result.limit = result.awaited.isEmpty() ? lastIndex : Math.max(lastIndex, proposals.lastPossibleCommit());
             settle();
         }
-    }
-
-    private long lastIndex() {
-        return contentsAt.isEmpty() ? 0 : contentsAt.lastKey();
     }
 
     /** A server has applied an entry. {@code isNew} is the result of {@link Proposals#onApply}. */
@@ -104,14 +110,17 @@ public final class ReadResultCheck {
             contentsAt.putIfAbsent(index, contents);
         }
         interrupted.remove(index);
-        if (isNew && !proposals.history(value).proposals.isEmpty()) {
+        lastIndex = Math.max(lastIndex, index);
+        if (isNew) {
             results.subList(settled, results.size()).forEach(result -> onNewEntry(result, index, value));
         }
         settle();
     }
 
-    private static void onNewEntry(Result result, long index, String value) {
-        if (result.limit == Long.MAX_VALUE) {
+    private void onNewEntry(Result result, long index, String value) {
+        if (proposals.history(value).proposals.isEmpty()) {
+            result.isIncomparable |= result.limit == Long.MAX_VALUE;
+        } else if (index <= result.limit && !result.awaited.isEmpty()) {
             boolean wasAwaited = result.awaited.containsKey(value);
             result.awaited.computeIfPresent(value, (_, count) -> count > 1 ? count - 1 : null);
             if (!wasAwaited || result.awaited.isEmpty()) {
@@ -155,12 +164,14 @@ public final class ReadResultCheck {
         boolean isPossible = firstPossible < Long.MAX_VALUE
                 || interrupted.tailMap(required).values().stream()
                         .anyMatch(contents -> contents == null || contents.equals(result.contents));
-        if (!isPossible && result.limit == Long.MAX_VALUE) {
+        if (result.isIncomparable) {
+            firstPossible = 0;
+        } else if (!isPossible && result.limit > lastIndex) {
             return false;
         } else if (!isPossible) {
             report(result, forWrites, forReads);
         }
-        checked += isEqual || !isPossible ? 1 : 0;
+        checked += (isEqual || !isPossible) && !result.isIncomparable ? 1 : 0;
         long earlierFloor = settled == 0 ? 0 : results.get(settled - 1).floor;
         result.floor = Math.max(earlierFloor, firstPossible == Long.MAX_VALUE ? 0 : firstPossible);
         return true;

@@ -1,5 +1,7 @@
 package dev.checkedraft.drive.client;
 
+import org.checkerframework.checker.nullness.qual.Nullable;
+import java.util.Objects;
 import dev.checkedraft.drive.client.ClientProblem.Claim;
 import dev.checkedraft.port.ShortText;
 import dev.checkedraft.safety.rules.CommitMonitor.Permission;
@@ -42,9 +44,9 @@ public final class ReplyCheck {
         final String server;
         /** The number of proposals before the reply. */
         final int proposalsBefore;
-        /** The index of the applied entry that is assigned to the proposal; 0 while there is none. */
-        long index = 0;
-        /** Whether the Commit rule was seen to allow the reply. */
+        /** The applied entry that is assigned to the proposal; null while there is none. */
+        ValueHistory.@Nullable Applied entry = null;
+        /** Whether the Commit rule was seen to allow the proposal's own entry. */
         boolean isAllowed = false;
 
         boolean isLost = false;
@@ -53,10 +55,6 @@ public final class ReplyCheck {
             this.proposal = proposal;
             this.server = server;
             this.proposalsBefore = proposalsBefore;
-        }
-
-        boolean isChecked() {
-            return index > 0 || isAllowed || isLost;
         }
     }
 
@@ -73,8 +71,20 @@ public final class ReplyCheck {
     /** By value, the applied entries that are assigned to no acknowledgement, in the order in which they were applied. */
     private final Map<String, List<ValueHistory.Applied>> freeEntries = new HashMap<>();
 
-    /** The server that first rejected each proposal. */
-    private final Map<Proposal, String> rejections = new LinkedHashMap<>();
+    /** The number of acknowledged proposals of each value. */
+    private final Map<String, Integer> acknowledgedByValue = new HashMap<>();
+
+    /** A reply that says that a proposal will never be committed, with the number of proposals before the reply. */
+    private record Rejection(String server, int proposalsBefore) {}
+
+    /** The first rejection of each proposal. */
+    private final Map<Proposal, Rejection> rejections = new LinkedHashMap<>();
+
+    /** The applied entries that were certainly appended for one proposal. */
+    private final Map<Proposal, ValueHistory.Applied> ownedEntries = new HashMap<>();
+
+    /** The highest number of a proposal that is the first of its value, and whose value is applied. */
+    private int latestApplied = 0;
 
     /** @param commits is told when a server's reply shows that it treats the entry at a position as committed */
     public ReplyCheck(Proposals proposals, Consumer<ClientProblem> problems, BiConsumer<String, Position> commits) {
@@ -89,11 +99,13 @@ public final class ReplyCheck {
         if (acknowledgements.putIfAbsent(proposal, reply) != null) {
             return;
         }
+        acknowledgedByValue.merge(proposal.value(), 1, Integer::sum);
+        checkRepliesAgree(proposal);
         List<String> informed = proposals.informedOf(proposal);
         if (informed.size() < quorum) {
             reportLost(
                     reply,
-                    "only " + String.join(", ", informed) + " can have it, and a commit needs " + quorum + " servers");
+                    "only " + String.join(", ", informed) + " can have it, and a commit needs at least " + quorum + " servers");
         } else if (proposals.areLogsVerbatim()) {
             checkCommitRule(reply);
         }
@@ -101,7 +113,7 @@ public final class ReplyCheck {
                 free.hasNext() && !reply.isLost; ) {
             ValueHistory.Applied entry = free.next();
             if (entry.knowledge().includes(proposal)) {
-                reply.index = entry.index();
+                reply.entry = entry;
                 free.remove();
                 return;
             }
@@ -116,34 +128,26 @@ public final class ReplyCheck {
     }
 
     private void checkCommitRule(Acknowledgement reply) {
-        ValueHistory history = proposals.history(reply.proposal.value());
-        Map<Position, Permission> allowed = new LinkedHashMap<>();
-        List<Position> own = new ArrayList<>();
-        history.logged.forEach((position, entry) -> {
-            Permission permission = proposals.mayApply(position);
-            if (permission != Permission.DENIED) {
-                allowed.put(position, permission);
-            }
-            if (entry.knowledge().includes(reply.proposal)) {
-                own.add(position);
-            }
-        });
-        if (own.isEmpty()) {
+        Proposal proposal = reply.proposal;
+        ValueHistory history = proposals.history(proposal.value());
+        if (!history.inLog.includes(proposal)) {
             return; // the only voter may reply before it writes the entry
         }
-        List<Position> committed = own.stream().filter(allowed::containsKey).toList();
-        long replies =
-                history.proposals.stream().filter(acknowledgements::containsKey).count();
-        if (committed.isEmpty()) {
-            reportLost(reply, "its entry at " + own.getLast() + " is not committed");
-        } else if (replies > allowed.size()) {
-            reportLost(
-                    reply,
-                    replies + " proposals of that value are now acknowledged, and at most " + allowed.size()
-                            + " committed");
-        } else if (committed.size() == 1 && allowed.get(committed.getFirst()) == Permission.GRANTED) {
-            reply.isAllowed = true;
-            commits.accept(reply.server, committed.getFirst());
+        int replies = acknowledgedByValue.getOrDefault(proposal.value(), 0);
+        if (proposals.hasAllowedEntries(proposal, replies)) {
+            Position own = history.logged.size() == 1
+                    ? history.logged.keySet().iterator().next()
+                    : proposals.ownEntry(proposal);
+            reply.isAllowed = own != null && proposals.mayApply(own) == Permission.GRANTED;
+            // If the value has other entries, a retry may have put the proposal into one of those.
+            if (own != null && reply.isAllowed && history.logged.size() == 1) {
+                commits.accept(reply.server, own);
+            }
+        } else if (history.inAllowedEntries.includes(proposal)) {
+            reportLost(reply, replies + " proposals of that value are now acknowledged, and fewer are committed");
+        } else {
+            Position last = history.logged.keySet().stream().toList().getLast();
+            reportLost(reply, "its entry at " + Objects.requireNonNullElse(proposals.ownEntry(proposal), last) + " is not committed");
         }
     }
 
@@ -156,10 +160,18 @@ public final class ReplyCheck {
 
     /** A server tells a client that its proposal will never be committed. */
     public void onRejected(String server, Proposal proposal) {
-        if (rejections.putIfAbsent(proposal, server) == null) {
+        if (rejections.putIfAbsent(proposal, new Rejection(server, proposals.count())) == null) {
             proposals.onReject(proposal);
-            ValueHistory history = proposals.history(proposal.value());
-            history.applied.forEach(entry -> checkNotRejected(history, entry));
+            checkRepliesAgree(proposal);
+            checkFirstEntry(proposals.history(proposal.value()));
+            checkOwnedEntry(proposal);
+        }
+    }
+
+    private void checkRepliesAgree(Proposal proposal) {
+        Acknowledgement reply = acknowledgements.get(proposal);
+        if (reply != null && rejections.containsKey(proposal)) {
+            reportRejected(proposal, reply.server + " told that client that it is committed");
         }
     }
 
@@ -170,18 +182,24 @@ public final class ReplyCheck {
             return;
         }
         ValueHistory.Applied entry = history.applied.getLast();
-        checkNotRejected(history, entry);
+        latestApplied = Math.max(latestApplied, history.proposals.getFirst().number());
+        checkFirstEntry(history);
+        Proposal owner = entry.owner();
+        if (owner != null) {
+            ownedEntries.put(owner, entry);
+            checkOwnedEntry(owner);
+        }
         boolean isFree = true;
         for (Iterator<Acknowledgement> replies = waiting.iterator(); replies.hasNext(); ) {
             Acknowledgement reply = replies.next();
             if (isFree
                     && reply.proposal.value().equals(value)
                     && entry.knowledge().includes(reply.proposal)) {
-                reply.index = entry.index();
+                reply.entry = entry;
                 isFree = false;
                 replies.remove();
             } else if (reply.proposalsBefore < history.proposals.getFirst().number()
-                    && !proposals.mayBeAppliedUnseen(reply.proposal)) {
+                    && !mayBeAppliedUnseen(reply)) {
                 replies.remove();
                 reportLost(
                         reply,
@@ -194,27 +212,46 @@ public final class ReplyCheck {
         }
     }
 
-    private void checkNotRejected(ValueHistory history, ValueHistory.Applied entry) {
-        Proposal owner = entry.owner();
-        Proposal last = null;
-        for (Proposal proposal : owner == null ? history.proposals : List.of(owner)) {
-            if (entry.knowledge().includes(proposal)) {
-                if (!proposals.isRejected(proposal)) {
-                    return;
-                }
-                last = proposal;
-            }
-        }
-        if (last != null) {
-            String text = rejections.get(last) + " told a client that " + ShortText.of(last.value())
-                    + " is rejected, but " + NodeIds.name(entry.node()) + " applied it at index " + entry.index();
-            problems.accept(new ClientProblem(REJECTED_BUT_APPLIED, last.id(), Claim.REJECTED, text));
+    /** Checks that an accepted proposal explains a value's first applied entry. Duplicates of that proposal explain all later ones. */
+    private void checkFirstEntry(ValueHistory history) {
+        ValueHistory.Applied entry = history.applied.isEmpty() ? null : history.applied.getFirst();
+        if (entry != null && history.accepted.stream().noneMatch(entry.knowledge()::includes)) {
+            history.proposals.reversed().stream()
+                    .filter(entry.knowledge()::includes)
+                    .findFirst()
+                    .ifPresent(proposal -> reportApplied(proposal, entry));
         }
     }
 
-    /** Whether some write is acknowledged, and only a later proposal can show whether it is committed. */
+    private void checkOwnedEntry(Proposal proposal) {
+        ValueHistory.Applied entry = ownedEntries.get(proposal);
+        if (entry != null && rejections.containsKey(proposal)) {
+            reportApplied(proposal, entry);
+        }
+    }
+
+    private void reportApplied(Proposal proposal, ValueHistory.Applied entry) {
+        reportRejected(proposal, NodeIds.name(entry.node()) + " applied it at index " + entry.index());
+    }
+
+    private void reportRejected(Proposal proposal, String why) {
+        Rejection rejection = rejections.get(proposal);
+        if (rejection != null) {
+            String text = rejection.server + " told a client that " + ShortText.of(proposal.value()) + " is rejected, but " + why;
+            problems.accept(new ClientProblem(REJECTED_BUT_APPLIED, proposal.id(), Claim.REJECTED, text));
+        }
+    }
+
+    /** Whether only a later proposal can show the fate of an acknowledged write, or of a rejected one that is in a log. */
     public boolean needsLaterProposal() {
-        return waiting.stream().anyMatch(reply -> !reply.isAllowed && !proposals.mayBeAppliedUnseen(reply.proposal));
+        return waiting.stream().anyMatch(reply -> !reply.isAllowed && !mayBeAppliedUnseen(reply))
+                || rejections.entrySet().stream()
+                        .anyMatch(each -> proposals.ownEntry(each.getKey()) != null && !isSettled(each.getValue()));
+    }
+
+    /** Whether a value that was first proposed after the rejection is applied, so that all earlier entries have had their turn. */
+    private boolean isSettled(Rejection rejection) {
+        return latestApplied > rejection.proposalsBefore;
     }
 
     public int acknowledged() {
@@ -229,30 +266,51 @@ public final class ReplyCheck {
     long indexCovering(int count) {
         return acknowledgements.values().stream()
                 .limit(count)
-                .mapToLong(reply -> isUnapplied(reply) ? Long.MAX_VALUE : reply.index)
+                .filter(reply -> !mayBeAppliedUnseen(reply))
+                .mapToLong(reply -> reply.entry != null ? reply.entry.index() : reply.isLost ? 0 : Long.MAX_VALUE)
                 .max()
                 .orElse(0);
     }
 
-    private boolean isUnapplied(Acknowledgement reply) {
-        return waiting.contains(reply) && !proposals.mayBeAppliedUnseen(reply.proposal);
+    private boolean mayBeAppliedUnseen(Acknowledgement reply) {
+        return proposals.mayBeAppliedUnseen(reply.proposal.value());
     }
 
     /** The number of replies whose truth the run has shown or refuted. */
     public long checked() {
+        Map<String, List<Proposal>> unanswered = new HashMap<>();
         return acknowledgements.values().stream()
-                        .filter(Acknowledgement::isChecked)
+                        .filter(reply -> reply.isAllowed
+                                || reply.isLost
+                                || isEntryItsOwn(reply, unanswered.computeIfAbsent(reply.proposal.value(), this::unanswered)))
                         .count()
-                + rejections.keySet().stream().filter(this::isRejectionChecked).count();
+                + rejections.entrySet().stream()
+                        .filter(each -> isRejectionChecked(each.getKey(), each.getValue()))
+                        .count();
     }
 
-    /** False if the proposal may have been applied unseen, or its value more often than the other proposals explain. */
-    private boolean isRejectionChecked(Proposal proposal) {
+    private List<Proposal> unanswered(String value) {
+        return proposals.history(value).accepted.stream()
+                .filter(proposal -> !acknowledgements.containsKey(proposal))
+                .toList();
+    }
+
+    /** False if the reply has no entry, or the entry may as well belong to an unanswered proposal of the same value. */
+    private boolean isEntryItsOwn(Acknowledgement reply, List<Proposal> unanswered) {
+        ValueHistory.Applied entry = reply.entry;
+        ValueHistory history = proposals.history(reply.proposal.value());
+        return entry != null
+                && (reply.proposal.equals(entry.owner())
+                        || history.applied.size() >= history.accepted.size()
+                        || unanswered.stream().noneMatch(entry.knowledge()::includes));
+    }
+
+    /** Whether the logs have no entry for the proposal, or later values are applied and other proposals explain its value. */
+    private boolean isRejectionChecked(Proposal proposal, Rejection rejection) {
         ValueHistory history = proposals.history(proposal.value());
-        return !proposals.mayBeAppliedUnseen(proposal)
-                && history.applied.size()
-                        <= history.proposals.stream()
-                                .filter(other -> !proposals.isRejected(other))
-                                .count();
+        return (proposals.areLogsVerbatim() && !history.inLog.includes(proposal))
+                || (isSettled(rejection)
+                        && !proposals.mayBeAppliedUnseen(proposal.value())
+                        && history.applied.size() <= history.accepted.size());
     }
 }
