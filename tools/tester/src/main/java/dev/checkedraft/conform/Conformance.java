@@ -221,7 +221,7 @@ public final class Conformance {
             } catch (PortCapabilities.Detected e) {
                 current.clusters.forEach(TestCluster::kill);
                 current = ofExisting(e.capabilities());
-                
+
                 current.listen(eventListener);
                 replacement = current;
             }

@@ -1,11 +1,11 @@
 package dev.checkedraft.existing;
 
-import dev.checkedraft.port.AdapterNotes;
 import dev.checkedraft.drive.Adapter;
 import dev.checkedraft.drive.ClusterRun;
 import dev.checkedraft.drive.Count;
 import dev.checkedraft.drive.DrivenProcess;
 import dev.checkedraft.drive.NonConformance;
+import dev.checkedraft.port.AdapterNotes;
 import dev.checkedraft.port.Extra;
 import dev.checkedraft.port.Failure;
 import dev.checkedraft.port.Pipe;
@@ -65,7 +65,11 @@ public final class ExistingAdapter implements Adapter {
                         /* reuse= */ true,
                         /* many= */ false,
                         probe.changesVotersOnAppend(),
-                        probe.needsOrderedLinks(), /* replies= */ true, "", AdapterNotes.of(probe.notes()), Map.of()),
+                        probe.needsOrderedLinks(),
+                        /* replies= */ true,
+                        "",
+                        AdapterNotes.of(probe.notes()),
+                        Map.of()),
                 List.of(),
                 node -> servers.get());
     }

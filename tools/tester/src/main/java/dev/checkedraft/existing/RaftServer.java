@@ -1,6 +1,5 @@
 package dev.checkedraft.existing;
 
-import java.util.Map;
 import dev.checkedraft.core.Config;
 import dev.checkedraft.core.Entry;
 import dev.checkedraft.core.Message.AppendEntries;
@@ -8,6 +7,7 @@ import dev.checkedraft.core.Voters;
 import dev.checkedraft.trace.Quorums;
 import dev.checkedraft.trace.StateFields;
 import java.util.List;
+import java.util.Map;
 
 /**
  * The adapter interface for testing an unmodified Raft implementation. Implement it on top of your server, with its

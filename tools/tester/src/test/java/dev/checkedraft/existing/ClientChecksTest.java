@@ -220,7 +220,8 @@ class ClientChecksTest {
         ConformReport report = replay(
                         traits("FORWARDS REPLIES_BEFORE_APPLY READS_FROM_LOG", false),
                         "nodes 3\nwith reads\nrequire all\n" + N1_LEADS + N1_COMMITS + "propose n2 v16\n" + forwards
-                                + "heartbeat n1\n" + N1_COMMITS + "propose n1 v3\n" + N1_COMMITS + "tick n1\n" + forwards
+                                + "heartbeat n1\n" + N1_COMMITS + "propose n1 v3\n" + N1_COMMITS + "tick n1\n"
+                                + forwards
                                 + "read n1\n" + N1_COMMITS + "tick n1")
                 .mustConform();
         assertEquals(1, report.totals().counts().get("checkedReadResults"));

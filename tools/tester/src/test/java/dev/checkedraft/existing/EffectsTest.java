@@ -1,6 +1,5 @@
 package dev.checkedraft.existing;
 
-import java.util.Map;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertThrows;
 import static org.junit.jupiter.api.Assertions.assertTrue;
@@ -15,6 +14,7 @@ import dev.checkedraft.port.Failure;
 import dev.checkedraft.safety.rules.Grade;
 import dev.checkedraft.schedule.Schedule;
 import java.util.List;
+import java.util.Map;
 import java.util.function.Supplier;
 import org.junit.jupiter.api.Test;
 
@@ -76,7 +76,8 @@ class EffectsTest {
                 did.sent("timer", id);
             }
         };
-        replay(servers, "nodes 3\ntimeout n1\ntick n1\ncrash n1\nrestart n1\ntick n1").mustConform();
+        replay(servers, "nodes 3\ntimeout n1\ntick n1\ncrash n1\nrestart n1\ntick n1")
+                .mustConform();
         assertTrue(deliveries[0] > 0 && deliveries[0] % 200 == 0, "deliveries: " + deliveries[0]);
     }
 
@@ -118,8 +119,7 @@ class EffectsTest {
         void send(Message message) {
             if (message instanceof AppendEntriesResponse m) {
                 did.sent(m, MessageFields.appendEntriesResponse(0, m.from(), m.to(), m.success(), m.matchIndex()));
- did.lastSent().requestTerm(givesRequestTerm ? term : 0)
-                        .text("call 7");
+                did.lastSent().requestTerm(givesRequestTerm ? term : 0).text("call 7");
             } else {
                 super.send(message);
             }

@@ -230,8 +230,7 @@ final class ServiceServer implements RaftServer {
                 ? new StateFields()
                         .currentTerm(node.currentTerm())
                         .role(node.role())
-                        .commitIndex(
-                                node.commitIndex())
+                        .commitIndex(node.commitIndex())
                         .votedFor(node.votedFor())
                         .voters(node.voters())
                 : new StateFields();

@@ -1,7 +1,5 @@
 package dev.checkedraft.drive.client;
 
-import java.util.stream.Stream;
-import java.util.Iterator;
 import dev.checkedraft.core.Entry;
 import dev.checkedraft.core.LogChange;
 import dev.checkedraft.core.Voters;
@@ -11,15 +9,15 @@ import dev.checkedraft.safety.rules.Position;
 import dev.checkedraft.schedule.NodeIds;
 import java.util.ArrayList;
 import java.util.Arrays;
-import java.util.Collection;
 import java.util.HashMap;
 import java.util.HashSet;
-import java.util.LinkedHashSet;
+import java.util.Iterator;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
 import java.util.function.Function;
 import java.util.function.IntUnaryOperator;
+import java.util.stream.Stream;
 import org.checkerframework.checker.nullness.qual.Nullable;
 
 /**
@@ -131,7 +129,8 @@ public final class Proposals {
         Proposal proposal = arriving;
         boolean isOwner = proposal != null
                 && proposal.node() == node
-                && history.unplaced.stream().allMatch(other -> other.equals(proposal) || !knowledge[node].includes(other))
+                && history.unplaced.stream()
+                        .allMatch(other -> other.equals(proposal) || !knowledge[node].includes(other))
                 && history.unplaced.remove(proposal);
         return isOwner ? proposal : null;
     }
@@ -231,7 +230,8 @@ public final class Proposals {
     /** Whether a state machine may have applied any proposal of a value without reporting that value. */
     boolean mayBeAppliedUnseen(String value) {
         ValueHistory history = history(value);
-        return history.mayBeAppliedUnreported || history.proposals.stream().limit(1).anyMatch(perhapsEncoded::includes);
+        return history.mayBeAppliedUnreported
+                || history.proposals.stream().limit(1).anyMatch(perhapsEncoded::includes);
     }
 
     /** The names of the servers that can know of a proposal. No other server can have its entry. */
@@ -273,7 +273,8 @@ public final class Proposals {
     boolean hasAllowedEntries(Proposal proposal, int count) {
         ValueHistory history = history(proposal.value());
         Iterator<Position> positions = history.unconfirmed.iterator();
-        while (!history.inAllowedEntries.includes(proposal) || history.logged.size() - history.unconfirmed.size() < count) {
+        while (!history.inAllowedEntries.includes(proposal)
+                || history.logged.size() - history.unconfirmed.size() < count) {
             if (!positions.hasNext()) {
                 return false;
             }

@@ -1,7 +1,5 @@
 package dev.checkedraft.drive.client;
 
-import org.checkerframework.checker.nullness.qual.Nullable;
-import java.util.Objects;
 import dev.checkedraft.drive.client.ClientProblem.Claim;
 import dev.checkedraft.port.ShortText;
 import dev.checkedraft.safety.rules.CommitMonitor.Permission;
@@ -14,9 +12,11 @@ import java.util.LinkedHashMap;
 import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Map;
+import java.util.Objects;
 import java.util.Set;
 import java.util.function.BiConsumer;
 import java.util.function.Consumer;
+import org.checkerframework.checker.nullness.qual.Nullable;
 
 /**
  * Checks the replies to writes. A write that is acknowledged as committed must pass three tests:
@@ -105,7 +105,8 @@ public final class ReplyCheck {
         if (informed.size() < quorum) {
             reportLost(
                     reply,
-                    "only " + String.join(", ", informed) + " can have it, and a commit needs at least " + quorum + " servers");
+                    "only " + String.join(", ", informed) + " can have it, and a commit needs at least " + quorum
+                            + " servers");
         } else if (proposals.areLogsVerbatim()) {
             checkCommitRule(reply);
         }
@@ -147,7 +148,10 @@ public final class ReplyCheck {
             reportLost(reply, replies + " proposals of that value are now acknowledged, and fewer are committed");
         } else {
             Position last = history.logged.keySet().stream().toList().getLast();
-            reportLost(reply, "its entry at " + Objects.requireNonNullElse(proposals.ownEntry(proposal), last) + " is not committed");
+            reportLost(
+                    reply,
+                    "its entry at " + Objects.requireNonNullElse(proposals.ownEntry(proposal), last)
+                            + " is not committed");
         }
     }
 
@@ -198,8 +202,7 @@ public final class ReplyCheck {
                 reply.entry = entry;
                 isFree = false;
                 replies.remove();
-            } else if (reply.proposalsBefore < history.proposals.getFirst().number()
-                    && !mayBeAppliedUnseen(reply)) {
+            } else if (reply.proposalsBefore < history.proposals.getFirst().number() && !mayBeAppliedUnseen(reply)) {
                 replies.remove();
                 reportLost(
                         reply,
@@ -237,7 +240,8 @@ public final class ReplyCheck {
     private void reportRejected(Proposal proposal, String why) {
         Rejection rejection = rejections.get(proposal);
         if (rejection != null) {
-            String text = rejection.server + " told a client that " + ShortText.of(proposal.value()) + " is rejected, but " + why;
+            String text = rejection.server + " told a client that " + ShortText.of(proposal.value())
+                    + " is rejected, but " + why;
             problems.accept(new ClientProblem(REJECTED_BUT_APPLIED, proposal.id(), Claim.REJECTED, text));
         }
     }
@@ -282,7 +286,8 @@ public final class ReplyCheck {
         return acknowledgements.values().stream()
                         .filter(reply -> reply.isAllowed
                                 || reply.isLost
-                                || isEntryItsOwn(reply, unanswered.computeIfAbsent(reply.proposal.value(), this::unanswered)))
+                                || isEntryItsOwn(
+                                        reply, unanswered.computeIfAbsent(reply.proposal.value(), this::unanswered)))
                         .count()
                 + rejections.entrySet().stream()
                         .filter(each -> isRejectionChecked(each.getKey(), each.getValue()))

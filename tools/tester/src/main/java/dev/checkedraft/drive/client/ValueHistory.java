@@ -1,13 +1,13 @@
 package dev.checkedraft.drive.client;
 
-import java.util.HashMap;
-import java.util.LinkedHashSet;
-import java.util.Set;
 import dev.checkedraft.safety.rules.Position;
 import java.util.ArrayList;
+import java.util.HashMap;
 import java.util.LinkedHashMap;
+import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Map;
+import java.util.Set;
 import org.checkerframework.checker.nullness.qual.Nullable;
 
 /** The proposals of one value in a run, and the entries that hold the value. {@link Proposals} maintains it. */
