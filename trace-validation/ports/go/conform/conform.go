@@ -11,9 +11,10 @@
 //
 // To test your own implementation:
 //
-//  1. Copy this package and implement Raft.
+//  1. Copy this package, and implement Raft and either Replier or Proposer.
 //  2. Call Node.Call from your transport, Node.Wrote from your storage, and Node.AppliedWithContents from your state machine.
-//  3. To test reads, implement Reader. The package reports which responses confirm each read.
+//  3. In a Replier, call Node.Committed or Node.Rejected when the implementation tells its caller the outcome of a proposal.
+//  4. To test reads, implement ContentsReader or Reader. The package reports which responses confirm each read.
 //
 // Your code may make RPCs during startup, print to stdout (which is redirected to stderr), and seed itself from the clock (which
 // starts at a different time on each server).
@@ -82,20 +83,28 @@ type Port struct {
 func (p *Port) Correct(first Fields) { p.correction.Store(&first) }
 
 func (p *Port) firstAnswer(settled Fields) Fields {
-	answer := Fields{"protocol": 3, "reuse": true, "many": true}
+	answer := Fields{"protocol": 3, "reuse": true, "many": true, "replies": true}
 	maps.Copy(answer, p.Supports)
 	maps.Copy(answer, settled)
 	return answer
 }
 
-// Raft is a running server.
+// Raft is a running server. It must also be a Replier or a Proposer.
 type Raft interface {
 	State() Fields                                 // the state that `conform` checks after each input. Must not wait for a lock
 	Receive(request any) (response any, err error) // handles a request; runs in a goroutine of its own
 	Describe(request, response any) Fields         // the meaning of the response, or of the request if response is nil. Returns nil if the paper lacks it
-	Propose(value string)                          // runs in a goroutine of its own
 	Stop()                                         // should end all goroutines within Port.Grace: frozen ones keep their memory
 }
+
+// Each proposal is passed to one of these methods, in a goroutine of its own.
+type (
+	// Replier reports what its clients are told, by passing the ID to Node.Committed or Node.Rejected. After a timeout or any
+	// other error that leaves the outcome open, it calls neither.
+	Replier interface{ Propose(value, id string) }
+	// Proposer reports no replies, so they are not checked.
+	Proposer interface{ Propose(value string) }
+)
 
 // The inputs of options are passed to a Raft that has these methods, each in a goroutine of its own.
 type (
@@ -107,6 +116,11 @@ type (
 	Compactor interface{ Compact() }
 	// Reader supports "reads": it waits until a read may be answered, and returns false if it never may.
 	Reader interface{ Read() bool }
+	// ContentsReader supports "reads" as Reader does, and has their results checked. It also returns the whole state from which
+	// the client's answer is taken, in the form that Node.AppliedWithContents gets.
+	ContentsReader interface {
+		Read() (contents string, ok bool)
+	}
 	// Slicer supports "slices": it converts an AppendEntries to a request of the Raft.
 	Slicer interface{ Request(m *AppendEntries) any }
 )
@@ -146,7 +160,7 @@ type input struct {
 	Compact      *struct{}
 	Message      json.RawMessage
 	Receive      json.RawMessage
-	Propose      *struct{ Value string }
+	Propose      *struct{ Value, ID string }
 	Read         *struct{ Value string }
 	Transfer     *struct{ To string }
 	ChangeVoters *struct{ Voters [][]string }
@@ -337,7 +351,7 @@ func (n *Node) handle(i *input) {
 		slice := decode[AppendEntries](i.Receive)
 		n.admit(arrival{i.Receive, &message{From: slice.From, To: n.ID}, n.raft.(Slicer).Request(slice)})
 	case i.Propose != nil:
-		go n.raft.Propose(i.Propose.Value)
+		go n.propose(i.Propose.Value, i.Propose.ID)
 	case i.Read != nil:
 		go n.read(i.Read.Value)
 	case i.Transfer != nil:
@@ -350,17 +364,33 @@ func (n *Node) handle(i *input) {
 	}
 }
 
+func (n *Node) propose(value, id string) {
+	switch raft := n.raft.(type) {
+	case Replier:
+		raft.Propose(value, id)
+	case Proposer:
+		raft.Propose(value)
+	default:
+		log.Fatalf("%T cannot take a proposal: add the method Propose(value, id string) or Propose(value string)", raft)
+	}
+}
+
 func (n *Node) read(name string) {
 	n.mu.Lock()
 	n.reads = append(n.reads, name)
 	n.did = append(n.did, readEvent("StartRead", name))
 	n.mu.Unlock()
-	answers := n.raft.(Reader).Read()
+	answer, answers := Fields{"event": "AnswerRead", "value": name}, false
+	if raft, ok := n.raft.(ContentsReader); ok {
+		answer["contents"], answers = raft.Read()
+	} else {
+		answers = n.raft.(Reader).Read()
+	}
 	n.mu.Lock()
 	defer n.mu.Unlock()
 	n.reads = slices.DeleteFunc(n.reads, func(other string) bool { return other == name })
 	if answers {
-		n.did = append(n.did, readEvent("AnswerRead", name))
+		n.did = append(n.did, Fields{"read": answer})
 	}
 }
 
@@ -382,11 +412,37 @@ func (n *Node) AppliedWithContents(index uint64, value, contents string) {
 	n.Did(Fields{"apply": Fields{"index": index, "value": value, "contents": contents}})
 }
 
-// EndStep reports the state between two steps that have the same input. It does nothing if there was no action since the last state.
+// Cleaned reports that the state machine passed over an entry that log cleaning has removed. Some server must have applied the entry
+// before. Until the entries that supersede it are applied, report values with Did, without contents.
+func (n *Node) Cleaned(index uint64) { n.Did(Fields{"cleaned": index}) }
+
+// Committed reports that the client of the proposal with this ID is told of success, or gets any result of the state machine. Any
+// server may reply, also after a restart.
+func (n *Node) Committed(id string) { n.reply(id, "committed") }
+
+// Rejected reports that the client of the proposal with this ID is told that its write did not and will never take place.
+func (n *Node) Rejected(id string) { n.reply(id, "rejected") }
+
+func (n *Node) reply(id, outcome string) {
+	n.Did(Fields{"reply": Fields{"id": id, "outcome": outcome}})
+}
+
+// lastAction returns the last action for the current input, or nil. It skips replies, which clients' goroutines report at any time.
+func (n *Node) lastAction() Fields {
+	for _, action := range slices.Backward(n.did) {
+		if action["reply"] == nil {
+			return action
+		}
+	}
+	return nil
+}
+
+// EndStep reports the state between two steps that have the same input. It does nothing if there was no action since the last state,
+// apart from replies.
 func (n *Node) EndStep(state Fields) {
 	n.mu.Lock()
 	defer n.mu.Unlock()
-	if last := len(n.did) - 1; last >= 0 && n.did[last]["state"] == nil {
+	if last := n.lastAction(); last != nil && last["state"] == nil {
 		n.did = append(n.did, Fields{"state": state})
 	}
 }
@@ -395,7 +451,7 @@ func (n *Node) EndStep(state Fields) {
 func (n *Node) BeginsRequest() bool {
 	n.mu.Lock()
 	defer n.mu.Unlock()
-	return len(n.did) > 0 && n.did[len(n.did)-1]["handles"] != nil
+	return n.lastAction()["handles"] != nil
 }
 
 // Wrote reports a record that is on disk when this returns. It is in Start.Disk after the next start. is has the fields that it changed.

@@ -55,13 +55,17 @@ func startOf(id string, seed int) string {
 }
 
 // drive passes the inputs to a pinger that does something during its start, and returns the answers.
-func drive(t *testing.T, during func(*Node, *pinger), inputs ...string) (answers []answer) {
-	port := &Port{Tick: time.Second, Timeout: 2 * time.Second, Grace: time.Minute, Messages: []any{&ping{}}}
-	port.Start = func(node *Node, _ *Start) Raft {
+func drive(t *testing.T, during func(*Node, *pinger), inputs ...string) []answer {
+	return driveRaft(t, func(node *Node, _ *Start) Raft {
 		raft := &pinger{}
 		during(node, raft)
 		return raft
-	}
+	}, inputs...)
+}
+
+// driveRaft passes the inputs to the Raft that start returns, and returns the answers.
+func driveRaft(t *testing.T, start func(*Node, *Start) Raft, inputs ...string) (answers []answer) {
+	port := &Port{Tick: time.Second, Timeout: 2 * time.Second, Grace: time.Minute, Messages: []any{&ping{}}, Start: start}
 	var out bytes.Buffer
 	for _, node := range port.serve(t, strings.NewReader(strings.Join(inputs, "\n")), &out) {
 		node.end()
