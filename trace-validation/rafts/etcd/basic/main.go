@@ -83,7 +83,7 @@ type input struct {
 	}
 	Tick, ElectionTimeout *struct{}
 	Message               *pb.Message
-	Propose               *struct{ Value string }
+	Propose               *struct{ Value, ID string }
 }
 
 func main() {
@@ -97,9 +97,10 @@ func main() {
 		} else if err != nil {
 			log.Fatal(err)
 		}
+		did := []object{}
 		switch s := i.Start; {
 		case s != nil && s.Disk == nil: // the first input asks for the port's capabilities
-			out.Encode(object{"protocol": 3, "reuse": true, "with": []string{"prevote"}})
+			out.Encode(object{"protocol": 3, "reuse": true, "replies": true, "with": []string{"prevote"}})
 			continue
 		case s != nil:
 			store = disk{MemoryStorage: raft.NewMemoryStorage()}
@@ -123,10 +124,11 @@ func main() {
 		case i.Message != nil:
 			node.Step(*i.Message)
 		case i.Propose != nil:
-			node.Propose([]byte(i.Propose.Value))
+			if node.Propose([]byte(i.Propose.Value)) == raft.ErrProposalDropped { // the library's only reply
+				did = append(did, object{"reply": object{"id": i.Propose.ID, "outcome": "rejected"}})
+			}
 		}
-		did := []object{}
-		for node.HasReady() { // in the order of etcd's documentation: write, sync, send
+		for node.HasReady() { // in the order of etcd's documentation: write, sync, send, apply
 			ready := node.Ready()
 			is := object{}
 			if !raft.IsEmptyHardState(ready.HardState) {
@@ -145,6 +147,9 @@ func main() {
 			}
 			for _, m := range ready.Messages {
 				did = append(did, object{"send": m, "to": name(m.To), "is": describe(m)})
+			}
+			for _, entry := range ready.CommittedEntries {
+				did = append(did, object{"apply": object{"index": entry.Index, "value": string(entry.Data)}})
 			}
 			node.Advance(ready)
 		}

@@ -1,5 +1,5 @@
-// Command smallest is the smallest adapter for etcd's unmodified Raft. It passes on messages, writes and applied values, and describes
-// none of them.
+// Command smallest is the smallest adapter for etcd's unmodified Raft. It passes on messages, writes, applied values and
+// rejections, and describes none of them.
 package main
 
 import (
@@ -21,13 +21,14 @@ func main() {
 			Start           *start
 			ElectionTimeout *struct{}
 			Message         *pb.Message
-			Propose         *struct{ Value string }
+			Propose         *struct{ Value, ID string }
 		}
+		did := []object{}
 		switch {
 		case in.Decode(&i) != nil:
 			return
 		case i.Start != nil && i.Start.Disk == nil:
-			out.Encode(object{"protocol": 3, "reuse": true})
+			out.Encode(object{"protocol": 3, "reuse": true, "replies": true})
 			continue
 		case i.Start != nil:
 			node, store = open(i.Start)
@@ -36,11 +37,12 @@ func main() {
 		case i.Message != nil:
 			node.Step(*i.Message)
 		case i.Propose != nil:
-			node.Propose([]byte(i.Propose.Value))
+			if node.Propose([]byte(i.Propose.Value)) == raft.ErrProposalDropped { // the library's only reply
+				did = append(did, object{"reply": object{"id": i.Propose.ID, "outcome": "rejected"}})
+			}
 		default:
 			node.Tick()
 		}
-		did := []object{}
 		for node.HasReady() {
 			ready := node.Ready()
 			if r := (record{ready.HardState, ready.Entries}); store.write(r) {
