@@ -6,7 +6,7 @@
  * A server takes a snapshot only when the schedule says so, and keeps 2 trailing entries instead of 2,048. Every server
  * starts with the initial configuration in its log, even if it is added later. Each raft_io call is one write, fsynced
  * immediately, but a truncation becomes durable only with the next write. The state machine is a hash of the applied
- * values, which is the data of each snapshot.
+ * values, which is the data of each snapshot. A proposal's reply is the result of raft_apply or of its callback.
  *
  * On startup, a sole voter becomes leader without an election and commits its whole log. Random runs report this as
  * `Lead: not allowed`, `Ignore: role` or `Ignore: commitIndex`. It is harmless if no other server has led that term. */
@@ -389,16 +389,39 @@ static void receive(char *words)
     on_message(&io, &m);
 }
 
-static void proposed(struct raft_apply *request, int status, void *result) { (void)status, (void)result; raft_free(request); }
-
-static void propose(char *value)
+/* Returns a copy of the JSON string that follows `field`, which ends with the string's opening quote. */
+static char *string(const char *line, const char *field)
 {
-    struct raft_buffer b = {.len = strcspn(value, "\"") + 1};
-    b.base = raft_calloc(1, b.len);
-    memcpy(b.base, value, b.len - 1);
+    const char *text = strstr(line, field) + strlen(field);
+    size_t length = strcspn(text, "\"");
+    return memcpy(raft_calloc(1, length + 1), text, length);
+}
+
+/* The data of a request is the ID of its proposal. */
+static void reply(const struct raft_apply *request, const char *outcome)
+{
+    SAY(",{\"reply\":{\"id\":\"%s\",\"outcome\":\"%s\"}}", (char *)request->data, outcome);
+}
+
+/* An error, such as RAFT_LEADERSHIPLOST, leaves the outcome open. */
+static void proposed(struct raft_apply *request, int status, void *result)
+{
+    (void)result;
+    if (status == 0)
+        reply(request, "committed");
+    raft_free(request->data), raft_free(request);
+}
+
+static void propose(const char *line)
+{
+    char *value = string(line, "\"value\":\"");
     struct raft_apply *request = raft_calloc(1, sizeof *request);
-    if (raft_apply(&raft, request, &b, 1, proposed) != 0)
-        raft_free(request), raft_free(b.base);
+    request->data = string(line, "\"id\":\"");
+    int status = raft_apply(&raft, request, &(struct raft_buffer){value, strlen(value) + 1}, 1, proposed);
+    if (status == RAFT_NOTLEADER)
+        reply(request, "rejected");
+    if (status != 0)
+        raft_free(request->data), raft_free(request), raft_free(value);
 }
 
 static void transferred(struct raft_transfer *request) { raft_free(request); }
@@ -560,7 +583,7 @@ int main(void)
         bool starts = strncmp(line, "{\"start\"", 8) == 0;
         used = 0;
         if (starts && strstr(line, "\"disk\"") == NULL) {
-            SAY("{\"protocol\":3,\"reuse\":true,\"votersTakeEffect\":\"appended\",");
+            SAY("{\"protocol\":3,\"reuse\":true,\"replies\":true,\"votersTakeEffect\":\"appended\",");
             SAY("\"with\":[\"prevote\",\"transfer\",\"snapshots\",\"members\",\"learners\",\"one-voter\"]}\n");
         } else {
             SAY("{\"did\":[{}");
@@ -576,8 +599,8 @@ int main(void)
                 raft_set_snapshot_threshold(&raft, 1);
             else if (strncmp(line, "{\"changeVoters\"", 15) == 0)
                 change_voters(line);
-            else if ((at = strstr(line, "\"value\":\"")) != NULL)
-                propose(at + strlen("\"value\":\""));
+            else if (strncmp(line, "{\"propose\"", 10) == 0)
+                propose(line);
             call_back();
             if (to_promote != 0) {
                 end_step();
