@@ -5,6 +5,9 @@
  * application. Each callback is one write, fsynced immediately. The state machine is a hash of the applied values,
  * which the adapter saves and loads itself.
  *
+ * A proposal is rejected if raft_recv_entry returns RAFT_ERR_NOT_LEADER. Otherwise its client waits for
+ * raft_msg_entry_response_committed, as in the library's README.
+ *
  * Records, messages and entries are JSON arrays and objects of this program's own, which it gets back unchanged. */
 #include <jansson.h>
 #include <stdbool.h>
@@ -340,6 +343,41 @@ static void compact(void)
     raft_end_snapshot(raft);
 }
 
+/* ---- clients */
+
+static json_t *waiting;   /* [id, index, term] for each accepted proposal whose client has no reply yet */
+
+static void reply(json_t *id, const char *outcome) { add(json_pack("{s:{s:O,s:s}}", "reply", "id", id, "outcome", outcome)); }
+
+static void propose(json_t *proposal)
+{
+    json_t *value = json_incref(json_object_get(proposal, "value")), *id = json_object_get(proposal, "id");
+    msg_entry_t e = {.type = RAFT_LOGTYPE_NORMAL, .data = {value, (unsigned)json_string_length(value)}};
+    msg_entry_response_t response;
+    int status = raft_recv_entry(raft, &e, &response);
+    if (status == 0)
+        json_array_append_new(waiting, json_pack("[O,I,I]", id, (json_int_t)response.idx, (json_int_t)response.term));
+    else if (status == RAFT_ERR_NOT_LEADER)
+        reply(id, "rejected");
+}
+
+/* The status -1 leaves the outcome open: this server has replaced the entry, but another may still commit it. */
+static void answer_clients(void)
+{
+    for (size_t k = 0; k < json_array_size(waiting);) {
+        json_t *id;
+        json_int_t index, term;
+        json_unpack(json_array_get(waiting, k), "[o,I,I]", &id, &index, &term);
+        int status = raft_msg_entry_response_committed(raft, &(msg_entry_response_t){.idx = index, .term = term});
+        if (status == 1)
+            reply(id, "committed");
+        if (status == 0)
+            k++;
+        else
+            json_array_remove(waiting, k);
+    }
+}
+
 /* ---- inputs */
 
 static void receive(json_t *message)
@@ -420,6 +458,8 @@ static void start(json_t *with)
     json_decref(snapshot);
     snapshot = NULL;
     digest = 0;
+    json_decref(waiting);
+    waiting = json_array();
 
     /* The disk's records, in their order, give the last term and vote, and the log. */
     raft_term_t term = 0;
@@ -487,7 +527,7 @@ int main(int count, char **options)
             json_t *with = json_array();
             for (int k = 1; k < count; k++)
                 json_array_append_new(with, json_string(options[k]));
-            answer = json_pack("{s:i,s:b,s:o,s:s}", "protocol", 3, "reuse", 1, "with", with, "votersTakeEffect", "appended");
+            answer = json_pack("{s:i,s:b,s:b,s:o,s:s}", "protocol", 3, "reuse", 1, "replies", 1, "with", with, "votersTakeEffect", "appended");
         } else {
             did = json_array();
             if (what != NULL) {
@@ -504,16 +544,14 @@ int main(int count, char **options)
             } else if (json_object_get(input, "compact") != NULL) {
                 compact();
             } else if ((what = json_object_get(input, "propose")) != NULL) {
-                json_t *value = json_incref(json_object_get(what, "value"));
-                msg_entry_t e = {.type = RAFT_LOGTYPE_NORMAL, .data = {value, (unsigned)json_string_length(value)}};
-                msg_entry_response_t response;
-                raft_recv_entry(raft, &e, &response);
+                propose(what);
             }
             for (int k = 0; k < changes; k++) {
                 add(json_pack("{s:o}", "state", state()));
                 change(next[k].type, next[k].id);
             }
             changes = 0;
+            answer_clients();
             answer = json_pack("{s:o,s:o}", "did", did, "state", state());
         }
         json_dumpf(answer, stdout, JSON_COMPACT);
