@@ -5,7 +5,8 @@
 // with flip_learner_flag. A call consists of two messages and fails after the maximum election timeout.
 //
 // Each entry is one write, fsynced at the end of a batch. Term and vote are written together, to a separate file. The
-// state machine is a hash of the applied values, which is the only object of each snapshot.
+// state machine is a hash of the applied values, which is the only object of each snapshot. A proposal's reply is the
+// result of append_entries, with async_handler and without auto-forwarding.
 //
 // No saved schedule duplicates a message, and only one has crashes. Random runs report three more behaviors. They are
 // not counted as findings, because none is known to lose data unless a message is duplicated:
@@ -150,7 +151,7 @@ struct Server {
         if (input.contains("tick")) tick();
         if (input.contains("electionTimeout")) election_timeout();
         if (input.contains("message")) receive(input["message"]);
-        if (input.contains("propose")) propose(input["propose"]["value"]);
+        if (input.contains("propose")) propose(input["propose"]["value"], input["propose"]["id"]);
         if (input.contains("transfer")) raft->yield_leadership(false, id_of(input["transfer"]["to"]));
         if (input.contains("compact")) raft->create_snapshot();
         if (input.contains("changeVoters")) change_voters(ids_of(input["changeVoters"]["voters"].back()));
@@ -191,10 +192,12 @@ struct Server {
         if (auto response = raft->process_req(*request, {})) send_response(message["request"], *response, *request);
     }
 
-    // Prints each value that NuRaft acknowledges to its client.
-    void propose(const std::string& value) {
-        raft->append_entries({buffer_of(value)})->when_ready([value](cmd_result<ptr<buffer>>& result, ptr<std::exception>&) {
-            if (result.get_result_code() == cmd_result_code::OK) std::cerr << "acknowledges " + value + "\n";
+    // Any other result code, such as CANCELLED, leaves the outcome open.
+    void propose(const std::string& value, const std::string& id) {
+        raft->append_entries({buffer_of(value)})->when_ready([id](cmd_result<ptr<buffer>>& result, ptr<std::exception>&) {
+            auto reply = [&](const char* outcome) { did.push_back({{"reply", {{"id", id}, {"outcome", outcome}}}}); };
+            if (result.get_result_code() == cmd_result_code::OK) reply("committed");
+            if (result.get_result_code() == cmd_result_code::NOT_LEADER) reply("rejected");
         });
     }
 
@@ -220,7 +223,7 @@ int main() {
         json input = json::parse(line);
         if (input.contains("start") && !input["start"].contains("disk")) {
             std::cout << R"({"protocol":3,"reuse":true,"many":true,"with":["transfer","snapshots","members","learners","one-voter"],)"
-                      << R"("votersTakeEffect":"committed"})" << std::endl;
+                      << R"("replies":true,"votersTakeEffect":"committed"})" << std::endl;
             continue;
         }
         auto& server = servers[input.value("server", 0)];
