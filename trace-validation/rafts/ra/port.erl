@@ -8,10 +8,13 @@
 %% There are three files: the term and vote, the log, and snapshots. The seed determines when the log is fsynced. The
 %% state machine is a hash of the applied values, which is part of each snapshot.
 %%
+%% A proposal is the command that ra:process_command/2 sends, and Ra's reply acknowledges it. Ra rejects no such command:
+%% a follower redirects or holds it, whereas this adapter drops it. A read is a consistent query that returns the hash.
+%%
 %% RaftsInUseTest also replays the eight schedules without snapshots or reads against Ra 2.17.2, and gets the same
 %% grades.
 -module(port).
--export([main/0, disk/0, write/1, did/1, send/4, log/4, init/1, apply/3]).
+-export([main/0, disk/0, write/1, did/1, send/4, log/4, init/1, apply/3, contents/1]).
 -include("ra.hrl").
 
 main() ->
@@ -72,8 +75,9 @@ votes(_) -> true.
 init(_) -> 0.
 apply(#{index := I}, Value, Before) ->
     Digest = erlang:crc32(Before, Value),
-    did(#{apply => #{index => I, value => Value, contents => integer_to_binary(Digest, 16)}}),
+    did(#{apply => #{index => I, value => Value, contents => contents(Digest)}}),
     {Digest, ok}.
+contents(Digest) -> integer_to_binary(Digest, 16).
 log(_, _, _, _) -> ok.
 
 %% Inputs
@@ -97,7 +101,7 @@ input(#{<<"start">> := #{<<"disk">> := Disk} = Start}, _) ->
           sync => case Seed rem 3 of 0 -> 0.7; 1 -> 0.2; 2 -> 0.05 end},
     answer(enter(follower, S));
 input(#{<<"start">> := _}, _) ->
-    {#{protocol => 3, reuse => true, many => true, with => [members, learners, 'one-voter', transfer, reads, snapshots],
+    {#{protocol => 3, reuse => true, many => true, replies => true, with => [members, learners, 'one-voter', transfer, reads, snapshots],
        votersTakeEffect => appended, links => ordered}, none};
 input(In, S) ->
     put(did, []), put(wal, maps:get(wal, S)),
@@ -111,7 +115,8 @@ input(In, S) ->
                #{<<"arrived">> := _} -> S;
                #{<<"lost">> := M} -> {_, _, {chunk, Call}, _} = unpack(lists:last(M)), step(sender:failed(Call, S));
                #{<<"message">> := M} -> receive_(unpack(lists:last(M)), S);
-               #{<<"propose">> := #{<<"value">> := V}} -> as_leader({command, {'$usr', #{ts => 0}, V, noreply}}, S)
+               #{<<"propose">> := #{<<"value">> := V, <<"id">> := Id}} ->
+                   as_leader({command, {'$usr', #{ts => 0, from => {proposal, Id}}, V, await_consensus}}, S)
            end,
     answer(write_snapshot(flush(Next))).
 
@@ -159,7 +164,7 @@ leads(#{fsm := Fsm}) -> Fsm =:= leader.
 
 %% Reads. A heartbeat of Ra only has a number; the port adds the names of the reads that wait for it.
 
-read(Name, #{fsm := leader} = S) -> report_read('StartRead', Name), step([{cast, {consistent_query, {read, Name}, {erlang, is_atom, []}}}], S);
+read(Name, #{fsm := leader} = S) -> report_read('StartRead', Name), step([{cast, {consistent_query, {read, Name}, {port, contents, []}}}], S);
 read(_, S) -> S.
 
 report_read(Event, Name) -> did(#{read => #{event => Event, value => Name}}).
@@ -259,7 +264,9 @@ effect({cast, To, M}, _, {S, Events}) -> {send(To, cast, M, S), Events};
 effect({send_vote_requests, Rs}, _, {S, Events}) -> {lists:foldl(fun ({To, M}, A) -> send(To, call, M, A) end, S, Rs), Events};
 effect({reply, M}, {call, From}, {S, Events}) -> {send(From, answer, M, S), Events};
 effect({reply, M}, {chunk, Call, Rpc}, {S, Events}) -> {send(Rpc#install_snapshot_rpc.leader_id, {reply, Call, Rpc}, M, S), Events};
-effect({reply, {read, Name}, _}, _, A) -> report_read('AnswerRead', Name), A;
+effect({reply, {read, Name}, {ok, Contents, _}}, _, A) -> did(#{read => #{event => 'AnswerRead', value => Name, contents => Contents}}), A;
+effect({reply, {proposal, Id}, {wrap_reply, _}}, _, {#{fsm := leader}, _} = A) -> % ra_server_proc drops this effect in other states
+    did(#{reply => #{id => Id, outcome => committed}}), A;
 effect({send_snapshot, To, {Snapshots, Me, Term}}, _, {S, Events}) -> {sender:start(To, Snapshots, Me, Term, S), Events};
 effect({start_snapshot_retry_timer, To, Millis}, _, {#{retries := Retries, now := Now, max := Max} = S, Events}) ->
     {S#{retries => Retries#{To => Now + 2 * Max * Millis div 30000}}, Events};
