@@ -3,6 +3,7 @@ package dev.checkedraft.conform;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 import static org.junit.jupiter.api.Assumptions.assumeTrue;
 
+import dev.checkedraft.examples.ClientCounts;
 import dev.checkedraft.port.ProtocolException;
 import dev.checkedraft.safety.rules.Grade;
 import java.io.IOException;
@@ -45,8 +46,8 @@ class SmallestAdapterTest {
 
     @Test
     void correctRaftConforms() throws InterruptedException {
-        PortingKit.check(PortingKit.python(SMALLEST), OPTIONS.withRuns(6, 200).withWorkers(1))
-                .mustConform();
+        ConformOptions options = OPTIONS.withRuns(6, 200).withWorkers(1);
+        ClientCounts.assertChecksReplies(PortingKit.check(PortingKit.python(SMALLEST), options));
     }
 
     @Test
