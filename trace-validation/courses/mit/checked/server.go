@@ -41,8 +41,15 @@ type server struct {
 	compacts chan struct{} // asks the goroutine that reads applyCh for a snapshot
 	ready    chan struct{} // closed once the first state is reported. Calls wait for that
 	gone     chan struct{} // closed when the service no longer reads applyCh
+	waiting  []proposal    // those that Start has accepted, and whose index is not applied yet
 	tracker
 	evidence
+}
+
+// proposal is a client's command, with the index and term that Start has returned for it.
+type proposal struct {
+	command
+	id string
 }
 
 func start(node *conform.Node, in *conform.Start) conform.Raft {
@@ -145,6 +152,7 @@ func (s *server) apply(index int, value string) {
 		s.node.Did(fields{"apply": fields{"index": index, "value": value}})
 	}
 	s.placed = append(s.placed, command{value: value, index: index})
+	s.answerClients(index, value)
 	if s.periodic && (index+1)%snapshotInterval == 0 && s.rf.IsValid() {
 		s.takeSnapshot()
 	}
@@ -164,12 +172,30 @@ func (s *server) install(m reflect.Value) {
 	s.applied, s.digest = parseSnapshot(data)
 }
 
-func (s *server) Propose(value string) {
+func (s *server) Propose(value, id string) {
 	s.starting++
 	if proposed, leads := s.propose(value); leads {
 		s.started, s.placed = append(s.started, proposed), append(s.placed, proposed)
+		s.waiting = append(s.waiting, proposal{proposed, id})
+	} else {
+		s.node.Rejected(id)
 	}
 	s.starting--
+}
+
+// answerClients acknowledges a proposal as the lab's service does: its command has appeared at the index that Start returned, and
+// the term is still the one that Start returned. In any other case, the outcome stays open.
+func (s *server) answerClients(index int, value string) {
+	for _, p := range s.waiting {
+		if p.index == index && p.value == value {
+			go func() { // GetState may wait for a lock that the Raft holds while it sends on applyCh
+				if term, _ := s.getState(); term == p.term {
+					s.node.Committed(p.id)
+				}
+			}()
+		}
+	}
+	s.waiting = slices.DeleteFunc(s.waiting, func(p proposal) bool { return p.index <= index })
 }
 
 func (s *server) propose(value string) (proposed command, leads bool) {

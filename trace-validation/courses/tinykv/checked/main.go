@@ -43,7 +43,7 @@ type input struct {
 	Start                          *start
 	Tick, ElectionTimeout, Compact *struct{}
 	Message                        *pb.Message
-	Propose                        *struct{ Value string }
+	Propose                        *struct{ Value, ID string }
 	Transfer                       *struct{ To string }
 }
 
@@ -66,7 +66,7 @@ func main() {
 		}
 		check(err)
 		if i.Start != nil && i.Start.Disk == nil {
-			check(out.Encode(object{"protocol": 3, "many": true, "with": features[*project], "notes": notes}))
+			check(out.Encode(object{"protocol": 3, "many": true, "replies": true, "with": features[*project], "notes": notes}))
 		} else {
 			if i.Start != nil {
 				peers[i.Server] = newPeer(i.Start)

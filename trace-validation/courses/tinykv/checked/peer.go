@@ -148,7 +148,7 @@ func (p *peer) persistSnapshot(snapshot pb.Snapshot, state object, log []pb.Entr
 	}
 }
 
-// handle passes an input to the RawNode. It ignores errors, since a Raft may drop any message or proposal.
+// handle passes an input to the RawNode. It ignores errors, since a Raft may drop any message.
 func (p *peer) handle(i input) {
 	leads := p.node.Raft.State == raft.StateLeader // the raftstore passes requests only to a leader
 	switch {
@@ -159,11 +159,20 @@ func (p *peer) handle(i input) {
 	case i.Message != nil && i.Message.MsgType != pb.MessageType_MsgPropose:
 		p.node.Step(*i.Message)
 	case i.Propose != nil && leads:
-		p.node.Propose([]byte(i.Propose.Value))
+		p.propose(i.Propose.Value, i.Propose.ID)
 	case i.Transfer != nil && leads:
 		p.node.TransferLeader(id(i.Transfer.To))
 	case i.Compact != nil:
 		p.compacting = true
+	}
+}
+
+// propose reports a rejection if Propose returns ErrProposalDropped, which is the RawNode's only reply. The course's tests use
+// neither that variable nor the result, so the adapter also compiles with a solution that has removed them.
+func (p *peer) propose(value, id string) {
+	results := reflect.ValueOf(p.node.Propose).Call([]reflect.Value{reflect.ValueOf([]byte(value))})
+	if len(results) > 0 && fmt.Sprint(results[0].Interface()) == "raft proposal dropped" {
+		p.did = append(p.did, object{"reply": object{"id": id, "outcome": "rejected"}})
 	}
 }
 

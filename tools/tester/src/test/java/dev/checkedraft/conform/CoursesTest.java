@@ -4,6 +4,7 @@ import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 import static org.junit.jupiter.api.Assumptions.assumeTrue;
 
+import dev.checkedraft.examples.ClientCounts;
 import dev.checkedraft.examples.RestoreSchedule;
 import dev.checkedraft.port.Extra;
 import dev.checkedraft.port.PortProcess;
@@ -171,11 +172,58 @@ class CoursesTest {
     }
 
     @Test
+    void tinyKvRaftThatDropsProposalsConforms() throws IOException, InterruptedException {
+        tinyKvThatDropsProposals("");
+        ClientCounts.assertChecksRejections(check(OPTIONS));
+    }
+
+    @Test
+    void tinyKvRaftThatAppendsADroppedProposalLosesData() throws IOException, InterruptedException {
+        tinyKvThatDropsProposals("r.propose(data)");
+        ConformReport report = check(OPTIONS);
+        assertEquals("RejectedButApplied", report.findings().getFirst().name(), report::text);
+    }
+
+    /** While its leader has an uncommitted entry, Propose runs a statement and returns the course's error. */
+    private void tinyKvThatDropsProposals(String statement) throws IOException {
+        tinyKv();
+        edit("raft/rawnode.go", "{ n.Raft.propose(data) }", "error { return n.Raft.offer(data) }");
+        edit("func (r *Raft) propose(", """
+                var ErrProposalDropped = fmt.Errorf("raft proposal dropped")
+                func (r *Raft) offer(data []byte) error {
+                    if r.RaftLog.committed < r.RaftLog.last() {
+                        %s
+                        return ErrProposalDropped
+                    }
+                    r.propose(data)
+                    return nil
+                }
+                func (r *Raft) propose(""".formatted(statement));
+    }
+
+    @Test
     void correctMitRaftConforms() throws IOException, InterruptedException {
         mit();
         assertEquals(EVERYTHING, explain("-snapshots"));
-        RestoreSchedule.assertRestores(check(OPTIONS, "-snapshots"));
+        ConformReport report = check(OPTIONS, "-snapshots");
+        RestoreSchedule.assertRestores(report);
+        ClientCounts.assertChecksReplies(report);
         check(OPTIONS.withRuns(2, 150), "-separate").mustConform();
+    }
+
+    @Test
+    void mitRaftWhoseStartDeniesAnAppendedCommandLosesData() throws IOException, InterruptedException {
+        mit();
+        edit("return rf.last(), rf.CurrentTerm, ", "return rf.last(), rf.CurrentTerm, command != \"=denied\" && ");
+        ConformReport report = replay("""
+                nodes 3
+                timeout n1
+                deliver n1 n2 RequestVote
+                deliver n2 n1 RequestVoteResponse
+                propose n1 denied
+                recover 300
+                """);
+        assertEquals("RejectedButApplied", report.findings().getFirst().name(), report::text);
     }
 
     @Test
@@ -530,11 +578,15 @@ class CoursesTest {
     }
 
     private void edit(String before, String after) throws IOException {
-        Path raft = module.resolve("raft/raft.go");
-        String text = Files.readString(raft);
+        edit("raft/raft.go", before, after);
+    }
+
+    private void edit(String file, String before, String after) throws IOException {
+        Path source = module.resolve(file);
+        String text = Files.readString(source);
         assertTrue(text.contains(before), before);
         Files.deleteIfExists(module.resolve("adapter"));
-        Files.writeString(raft, text.replace(before, after));
+        Files.writeString(source, text.replace(before, after));
     }
 
     private ConformReport check(ConformOptions options, String... arguments) throws IOException, InterruptedException {
