@@ -9,6 +9,7 @@ import dev.checkedraft.conform.ConformReport.Verdict;
 import dev.checkedraft.conform.generate.OverlappingChangeSteps;
 import dev.checkedraft.conform.generate.RandomRun;
 import dev.checkedraft.drive.Adapter;
+import dev.checkedraft.examples.ClientCounts;
 import dev.checkedraft.examples.ExampleSchedules;
 import dev.checkedraft.examples.RestoreSchedule;
 import dev.checkedraft.existing.ExistingAdapter;
@@ -75,6 +76,8 @@ class RaftsInUseTest {
                 new Conformance(() -> ExistingSchema.checked(PortProcess.start(List.of(port.toString()))), OPTIONS);
         ConformReport report = test.check(totals -> {}).mustConform();
         assertTrue(report.lines().toString().contains("AnyRaft.tla"), report::text);
+        ClientCounts.assertChecksRejections(report);
+        ClientCounts.assertChecksReadResults(report);
     }
 
     /** A run in which membership changes overlap with other events finds this. */
@@ -128,19 +131,16 @@ class RaftsInUseTest {
     @Test
     void smallestEtcdAdapterConforms() throws IOException, InterruptedException {
         Path port = etcd("smallest");
-        new Conformance(
-                        () -> ExistingSchema.checked(PortProcess.start(List.of(port.toString()))),
-                        OPTIONS.withRuns(20, 200))
-                .check(totals -> {})
-                .mustConform();
+        Conformance test = new Conformance(
+                () -> ExistingSchema.checked(PortProcess.start(List.of(port.toString()))), OPTIONS.withRuns(20, 200));
+        ClientCounts.assertChecksRejections(test.check(totals -> {}));
     }
 
     @Test
     void basicEtcdPortConforms() throws IOException, InterruptedException {
         Path port = etcd("basic");
-        new Conformance(() -> PortProcess.start(List.of(port.toString())), OPTIONS.withRuns(5, 150))
-                .check(totals -> {})
-                .mustConform();
+        Conformance test = new Conformance(() -> PortProcess.start(List.of(port.toString())), OPTIONS.withRuns(5, 150));
+        ClientCounts.assertChecksRejections(test.check(totals -> {}));
     }
 
     @Test
@@ -160,6 +160,17 @@ class RaftsInUseTest {
         assertRestores(etcd("full"));
         assertRestores(libraft());
         assertRestores(hashicorp());
+    }
+
+    /** The proposal to a follower is rejected, and those of the recovery are acknowledged. */
+    @Test
+    void repliesAreChecked() throws IOException, InterruptedException {
+        Schedule schedule = Schedule.parse("nodes 3\npropose n1 early\nrecover 900\nrecover 900\n");
+        for (Path port : List.of(libraft(), hashicorp())) {
+            Conformance test = new Conformance(
+                    () -> ExistingSchema.checked(PortProcess.start(List.of(port.toString()))), OPTIONS);
+            ClientCounts.assertChecksReplies(test.replay(schedule));
+        }
     }
 
     private static void assertRestores(Path port) throws InterruptedException {
@@ -236,7 +247,12 @@ class RaftsInUseTest {
             ConformReport report = replay(
                     schedule, erl, "-noshell", "-noinput", "-pz", ra, "-pa", folder.toString(), "-s", "port", "main");
             assertEquals(Grade.named(ExampleSchedules.grade(schedule)), report.grade(), report::text);
-            assertTrue(report.text().contains("step " + Schedule.load(schedule).size() + ":"), report::text);
+            if (name.equals("late-written")) { // Ra acknowledges the write before the schedule overwrites it
+                assertEquals("LostWrite", report.findings().getFirst().name(), report::text);
+            } else {
+                int last = Schedule.load(schedule).size();
+                assertTrue(report.text().contains("step " + last + ":"), report::text);
+            }
         }
     }
 
