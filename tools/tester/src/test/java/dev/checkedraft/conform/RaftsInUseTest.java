@@ -125,7 +125,7 @@ class RaftsInUseTest {
         ConformReport report =
                 new Conformance(() -> PortProcess.start(List.of(port.toString())), OPTIONS).check(totals -> {});
         assertEquals(Verdict.DOES_NOT_CONFORM, report.verdict(), report.text());
-        assertTrue(report.text().contains("AnswerRead: ReadsAreCurrent does not hold"), report::text);
+        assertTrue(report.lines().toString().contains("AnswerRead: ReadsAreCurrent does not hold"), report::text);
     }
 
     @Test
@@ -162,15 +162,33 @@ class RaftsInUseTest {
         assertRestores(hashicorp());
     }
 
-    /** The proposal to a follower is rejected, and those of the recovery are acknowledged. */
+    /** No server leads yet, so the first proposal is rejected. Those of the recoveries are acknowledged. */
     @Test
     void repliesAreChecked() throws IOException, InterruptedException {
         Schedule schedule = Schedule.parse("nodes 3\npropose n1 early\nrecover 900\nrecover 900\n");
         for (Path port : List.of(libraft(), hashicorp())) {
-            Conformance test = new Conformance(
-                    () -> ExistingSchema.checked(PortProcess.start(List.of(port.toString()))), OPTIONS);
+            Conformance test =
+                    new Conformance(() -> ExistingSchema.checked(PortProcess.start(List.of(port.toString()))), OPTIONS);
             ClientCounts.assertChecksReplies(test.replay(schedule));
         }
+    }
+
+    /** Only the leader answers its read. */
+    @Test
+    void hashicorpReadResultsAreChecked() throws IOException, InterruptedException {
+        List<String> command = List.of(hashicorp().toString());
+        Schedule schedule = Schedule.parse("""
+                nodes 3
+                with reads
+                require 0
+                recover 900
+                read n1
+                read n2
+                read n3
+                recover 900
+                """);
+        Conformance test = new Conformance(() -> PortProcess.start(command), OPTIONS);
+        ClientCounts.assertChecksReadResults(test.replay(schedule));
     }
 
     private static void assertRestores(Path port) throws InterruptedException {
