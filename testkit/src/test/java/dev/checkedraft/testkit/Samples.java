@@ -1,5 +1,6 @@
 package dev.checkedraft.testkit;
 
+import dev.checkedraft.schedule.SavedFinding;
 import dev.checkedraft.core.Config;
 import dev.checkedraft.core.Entry;
 import dev.checkedraft.core.HardState;
@@ -115,6 +116,7 @@ final class Samples {
                 Map.entry(Voters.class, voters),
                 Map.entry(Config.class, Config.of(text, List.of(text), number)),
                 Map.entry(Message.class, new Message.RequestVote(number, text, "other", 0, 0)),
+                Map.entry(SavedFinding.class, new SavedFinding("deviates", text)),
                 Map.entry(Decision.class, new Decision.Timeout(number)),
                 Map.entry(
                         Schedule.class,

@@ -105,10 +105,13 @@ class ConformCommandTest {
         assumeTrue(PortingKit.hasPython(), "python3 is not installed");
         Path port = Files.writeString(dir.resolve("pings.py"), """
             import json, sys
+            peer = None
             for line in sys.stdin:
                 asked = json.loads(line)
+                if "start" in asked:
+                    peer = "n2" if asked["start"]["id"] == "n1" else "n1"
                 state = {"currentTerm": 0, "role": "Leader" if "message" in asked else "Follower", "commitIndex": 0}
-                answer = {"did": [{"send": "ping", "to": "n2"}] if "tick" in asked else [], "state": state}
+                answer = {"did": [{"send": "ping", "to": peer}] if "tick" in asked else [], "state": state}
                 print(json.dumps({"protocol": 3} if "disk" not in asked.get("start", {"disk": 0}) else answer), flush=True)
             """);
         Path schedule = dir.resolve("pings.schedule");

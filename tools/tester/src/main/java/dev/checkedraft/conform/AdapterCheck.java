@@ -84,6 +84,19 @@ record AdapterCheck(RunResult smokeRun, List<RunResult> otherRuns) {
         return failure != null && failure.grade() != Grade.DEVIATES ? smokeRun : null;
     }
 
+    /** Returns a test's findings, worst first, preceded by that of the smoke test if its grade is worse. */
+    List<FailedRun> withOwnFinding(List<FailedRun> findings) {
+        Failure own = smokeRun.failure();
+        Grade grade = own == null ? null : own.grade();
+        FailedRun worst = findings.getFirst();
+        if (own == null || grade == null || worst.failure().grade() == null || worst.failure().isAtLeast(grade)) {
+            return findings;
+        }
+        FailedRun failed = new FailedRun(worst.run(), own, smokeRun.upTo(own))
+                .withNote("Found by the smoke test, after a less severe finding.");
+        return Stream.concat(Stream.of(failed), findings.stream()).toList();
+    }
+
     /** The warning from the smoke test; null if there is none. */
     @Nullable
     AdapterWarning warning() {

@@ -464,6 +464,9 @@ public final class Conformance {
             firstFinding.announce(Integer.MAX_VALUE, reports, eventListener);
         }
         List<FailedRun> findings = failures.findings();
+        if (check != null && !findings.isEmpty()) {
+            findings = check.withOwnFinding(findings);
+        }
         if (!findings.isEmpty()) {
             Investigation started = new Investigation(cluster, eventListener);
             investigation = started;

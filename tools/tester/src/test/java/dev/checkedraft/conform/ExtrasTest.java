@@ -85,12 +85,12 @@ class ExtrasTest {
         conforms(PortingKit.check(PortingKit.python(port), options(Set.of(Extra.MEMBERS, Extra.SNAPSHOTS), 10)));
     }
 
-    /** The first run has three recoveries, and is repeated. */
+    /** The first run has three recoveries. It is repeated, as is the second. */
     @Test
     void runWithStepsAfterRecoveryCanBeRepeated() {
         ConformReport report = Conformance.check(
-                JavaPort::new, ConformOptions.DEFAULT.withRuns(1, 200).withExtras(Set.of(Extra.MEMBERS)));
-        assertEquals(1, report.mustConform().totals().repeated());
+                JavaPort::new, ConformOptions.DEFAULT.withRuns(3, 200).withExtras(Set.of(Extra.MEMBERS)));
+        assertEquals(2, report.mustConform().totals().repeated());
     }
 
     @Test

@@ -162,11 +162,11 @@ class SlowDiskTest {
     }
 
     @ParameterizedTest
-    @CsvSource({"meta, 'Restart: currentTerm'", "wal, 'Restart: log'"})
-    void findsFileThatIsNeverSynced(String file, String failure) {
+    @CsvSource({"meta, DIES, 'Restart: currentTerm'", "wal, LOSES_DATA, 'Restart: log'"})
+    void findsFileThatIsNeverSynced(String file, Grade grade, String failure) {
         ConformReport report = Conformance.drive(() -> withTwoFiles(0, file), OPTIONS);
         assertEquals(ConformReport.Verdict.DOES_NOT_CONFORM, report.verdict());
-        assertEquals(Grade.LOSES_DATA, report.grade(), report::text);
+        assertEquals(grade, report.grade(), report::text); // no search follows the failed smoke test
         assertTrue(report.lines().toString().contains(failure), report.lines()::toString);
         assertEquals(file.equals("wal"), report.text().contains("the file wal"), report::text);
     }

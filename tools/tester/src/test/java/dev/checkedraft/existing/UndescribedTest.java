@@ -188,8 +188,9 @@ class UndescribedTest {
         assertEquals(Verdict.DOES_NOT_CONFORM, replay(saved, described, Quirk.NEVER_SYNCS));
         assertEquals(Verdict.CONFORMS, replay(saved, described));
 
-        ConformReport stale = Conformance.redrive(with(described, Quirk.NEVER_SYNCS), FEW, stale(saved));
-        assertTrue(stale.details().stream().anyMatch(line -> line.startsWith("skipped: ")), stale.details()::toString);
+        assertEquals(Verdict.DOES_NOT_CONFORM, replay(stale(saved), described, Quirk.NEVER_SYNCS));
+        ConformReport stale = Conformance.redrive(with(described), FEW, stale(saved)).mustConform();
+        assertTrue(stale.details().stream().anyMatch(line -> line.startsWith("skipped: ")), () -> String.join("\n", stale.lines()));
     }
 
     @Test
