@@ -178,7 +178,7 @@ class UndescribedTest {
 
     /** The schedule after a change to the implementation: no message that it delivers is sent. */
     private static Schedule stale(Schedule saved) {
-        return Schedule.parse(saved.text().replaceAll("(deliver n\\d n\\d \\w+) \\d+", "$1 99"));
+        return Schedule.parse(saved.text().replaceAll("(deliver n\\d n\\d \\w+) \\d+", "$1 99") + "deliver n1 n2 Message 99\n");
     }
 
     @ParameterizedTest
