@@ -117,6 +117,8 @@ public final class Proposals {
         Proposal owner = takeOwner(history, node);
         if (owner != null) {
             ownEntries.put(owner, position);
+        } else {
+            history.inUnownedEntries = history.inUnownedEntries.with(knowledge[node]);
         }
         history.logged.put(position, new ValueHistory.Logged(knowledge[node], owner));
         history.loggedAt.merge(position.index(), 1, Integer::sum);

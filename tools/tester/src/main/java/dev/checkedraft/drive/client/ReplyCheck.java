@@ -313,7 +313,8 @@ public final class ReplyCheck {
     /** Whether the logs have no entry for the proposal, or later values are applied and other proposals explain its value. */
     private boolean isRejectionChecked(Proposal proposal, Rejection rejection) {
         ValueHistory history = proposals.history(proposal.value());
-        return (proposals.areLogsVerbatim() && !history.inLog.includes(proposal))
+        boolean mayHaveEntry = proposals.ownEntry(proposal) != null || history.inUnownedEntries.includes(proposal);
+        return (proposals.areLogsVerbatim() && !mayHaveEntry)
                 || (isSettled(rejection)
                         && !proposals.mayBeAppliedUnseen(proposal.value())
                         && history.applied.size() <= history.accepted.size());

@@ -49,10 +49,13 @@ final class ValueHistory {
     /** The proposals that any of the {@link #logged} entries can hold. */
     Knowledge inLog = Knowledge.NONE;
 
+    /** The proposals that any of the {@link #logged} entries without an owner can hold. */
+    Knowledge inUnownedEntries = Knowledge.NONE;
+
     /** The {@link #logged} entries that the Commit rule was not yet seen to allow, oldest first. */
     final Set<Position> unconfirmed = new LinkedHashSet<>();
 
-    /** The proposals that any of the other {@link #logged} entries can hold. */
+    /** The proposals that any of the {@link #logged} entries that it has allowed can hold. */
     Knowledge inAllowedEntries = Knowledge.NONE;
 
     /** Whether a durable state machine may have applied the value just before a crash, without reporting it. */
