@@ -1,6 +1,5 @@
 package dev.checkedraft.testkit;
 
-import dev.checkedraft.schedule.SavedFinding;
 import dev.checkedraft.core.Config;
 import dev.checkedraft.core.Entry;
 import dev.checkedraft.core.HardState;
@@ -11,6 +10,7 @@ import dev.checkedraft.existing.Deeds;
 import dev.checkedraft.host.HostBuilder;
 import dev.checkedraft.host.RaftHost;
 import dev.checkedraft.schedule.Decision;
+import dev.checkedraft.schedule.SavedFinding;
 import dev.checkedraft.schedule.Schedule;
 import dev.checkedraft.schedule.Setup;
 import java.lang.reflect.Constructor;

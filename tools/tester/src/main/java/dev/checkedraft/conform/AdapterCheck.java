@@ -89,7 +89,10 @@ record AdapterCheck(RunResult smokeRun, List<RunResult> otherRuns) {
         Failure own = smokeRun.failure();
         Grade grade = own == null ? null : own.grade();
         FailedRun worst = findings.getFirst();
-        if (own == null || grade == null || worst.failure().grade() == null || worst.failure().isAtLeast(grade)) {
+        if (own == null
+                || grade == null
+                || worst.failure().grade() == null
+                || worst.failure().isAtLeast(grade)) {
             return findings;
         }
         FailedRun failed = new FailedRun(worst.run(), own, smokeRun.upTo(own))

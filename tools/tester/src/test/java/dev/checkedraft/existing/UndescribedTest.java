@@ -178,7 +178,8 @@ class UndescribedTest {
 
     /** The schedule after a change to the implementation: no message that it delivers is sent. */
     private static Schedule stale(Schedule saved) {
-        return Schedule.parse(saved.text().replaceAll("(deliver n\\d n\\d \\w+) \\d+", "$1 99") + "deliver n1 n2 Message 99\n");
+        return Schedule.parse(
+                saved.text().replaceAll("(deliver n\\d n\\d \\w+) \\d+", "$1 99") + "deliver n1 n2 Message 99\n");
     }
 
     @ParameterizedTest
@@ -189,8 +190,11 @@ class UndescribedTest {
         assertEquals(Verdict.CONFORMS, replay(saved, described));
 
         assertEquals(Verdict.DOES_NOT_CONFORM, replay(stale(saved), described, Quirk.NEVER_SYNCS));
-        ConformReport stale = Conformance.redrive(with(described), FEW, stale(saved)).mustConform();
-        assertTrue(stale.details().stream().anyMatch(line -> line.startsWith("skipped: ")), () -> String.join("\n", stale.lines()));
+        ConformReport stale =
+                Conformance.redrive(with(described), FEW, stale(saved)).mustConform();
+        assertTrue(
+                stale.details().stream().anyMatch(line -> line.startsWith("skipped: ")),
+                () -> String.join("\n", stale.lines()));
     }
 
     @Test

@@ -17,7 +17,7 @@ import java.util.Map;
 import java.util.Set;
 import java.util.function.Function;
 import java.util.function.IntUnaryOperator;
-import java.util.stream.Stream;
+import java.util.stream.LongStream;
 import org.checkerframework.checker.nullness.qual.Nullable;
 
 /**
@@ -294,15 +294,17 @@ public final class Proposals {
     long lastPossibleCommit() {
         return areLogsVerbatim()
                 ? byValue.values().stream()
-                        .flatMap(this::possibleCommits)
-                        .mapToLong(Position::index)
+                        .flatMapToLong(this::possibleCommits)
                         .max()
                         .orElse(0)
                 : Long.MAX_VALUE;
     }
 
-    private Stream<Position> possibleCommits(ValueHistory history) {
-        return history.logged.keySet().stream().filter(position -> mayApply(position) != Permission.DENIED);
+    /** The indexes of a value's entries that may be committed by now. */
+    private LongStream possibleCommits(ValueHistory history) {
+        return history.logged.keySet().stream()
+                .filter(position -> mayApply(position) != Permission.DENIED)
+                .mapToLong(Position::index);
     }
 
     /**

@@ -305,7 +305,7 @@ public final class ReplyCheck {
         ValueHistory.Applied entry = reply.entry;
         ValueHistory history = proposals.history(reply.proposal.value());
         return entry != null
-                && (reply.proposal.equals(entry.owner())
+                && (Objects.equals(entry.owner(), reply.proposal)
                         || history.applied.size() >= history.accepted.size()
                         || unanswered.stream().noneMatch(entry.knowledge()::includes));
     }
