@@ -14,7 +14,7 @@ import java.util.stream.Stream;
  * The findings that a schedule was saved for. Decides whether a finding in another run shows the same bug, since an
  * implementation may have several.
  *
- * @param findings the schedule's {@code finding} lines
+ * @param findings the findings that the schedule names
  */
 record SavedFailure(List<SavedFinding> findings) {
     /**

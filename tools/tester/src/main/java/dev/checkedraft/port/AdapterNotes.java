@@ -30,7 +30,11 @@ public record AdapterNotes(Map<Occasion, String> texts) {
         }
     }
 
-    /** @throws IllegalArgumentException if a key is not the name of an occasion */
+    /**
+     * The notes of a Java adapter.
+     *
+     * @throws IllegalArgumentException if a key is not the name of an occasion
+     */
     public static AdapterNotes of(Map<String, String> notes) {
         try {
             return read(JsonFields.of(notes, "notes"));
