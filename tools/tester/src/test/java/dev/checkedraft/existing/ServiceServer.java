@@ -413,7 +413,8 @@ final class ServiceServer implements RaftServer {
                 int choice = choice(command);
                 if (command.isEmpty()) {
                     continue;
-                } else if (superseded.contains(choice / 3) || (has(Trait.BUG_CLEANS_DELETES) && choice % 3 == 0)) {
+                }
+                if (superseded.contains(choice / 3) || (has(Trait.BUG_CLEANS_DELETES) && choice % 3 == 0)) {
                     removed.add(index);
                 } else if (choice % 3 < 2) {
                     superseded.add(choice / 3);
