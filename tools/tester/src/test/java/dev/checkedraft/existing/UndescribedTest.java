@@ -176,10 +176,10 @@ class UndescribedTest {
         return Conformance.redrive(with(described, quirks), FEW, schedule).verdict();
     }
 
-    /** The schedule after a change to the implementation: no message that it delivers is sent. */
+    /** The schedule after a change to the implementation: no message that it delivers is sent. A second restart is skipped too. */
     private static Schedule stale(Schedule saved) {
         return Schedule.parse(
-                saved.text().replaceAll("(deliver n\\d n\\d \\w+) \\d+", "$1 99") + "deliver n1 n2 Message 99\n");
+                saved.text().replaceAll("(deliver n\\d n\\d \\w+) \\d+", "$1 99") + "restart n1\nrestart n1\n");
     }
 
     @ParameterizedTest
