@@ -72,7 +72,9 @@ final class Investigation {
         boolean showsAllFindings = options.failOn() != Grade.DEVIATES;
         if (!showsAllFindings) {
             // All findings are from one run. The earliest has the shortest schedule, and best locates the bug.
+            // If the smoke test has failed, the worst may be its finding, whose steps are those of another run.
             FailedRun earliest = unshrunk.stream()
+                    .skip(searches ? 0 : 1)
                     .min(Comparator.comparingInt(FailedRun::run)
                             .thenComparingInt(failed -> failed.failure().step())
                             .thenComparing(FailedRun::failure, Failure.WORST_FIRST.reversed()))
