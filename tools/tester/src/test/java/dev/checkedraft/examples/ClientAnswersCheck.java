@@ -17,7 +17,7 @@ public final class ClientAnswersCheck {
             nodes 3
             seed 2
             %s
-            require 0
+            require 1
             timeout n1
             recover 900
             propose n1 a
