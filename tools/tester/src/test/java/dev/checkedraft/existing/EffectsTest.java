@@ -137,6 +137,35 @@ class EffectsTest {
     }
 
     @Test
+    void javaAdapterLearnsThatUndescribedMessageIsLost() {
+        Supplier<RaftServer> servers = () -> new ScriptedServer() {
+            @Override
+            public void tick() {
+                did.sentAndAsks("chunk", "n2");
+            }
+
+            @Override
+            public void lost(Object message) {
+                did.wrote(message).text("a note to retry");
+            }
+        };
+        ConformReport report =
+                replay(servers, "nodes 3\nrequire all\ntick n1\ndrop n1 n2").mustConform();
+        assertTrue(report.schedule().getLast().contains("a note to retry"), report.schedule()::toString);
+    }
+
+    @Test
+    void javaAdapterReportsSkippedValue() {
+        Supplier<RaftServer> servers = () -> new ScriptedServer() {
+            @Override
+            void counted() {
+                did.skipped(1);
+            }
+        };
+        assertEquals(Grade.LOSES_DATA, replay(servers, ELECTS_AND_COMMITS).grade());
+    }
+
+    @Test
     void javaAdapterGivesNotes() {
         Supplier<RaftServer> servers = () -> new ScriptedServer() {
             @Override
