@@ -64,11 +64,6 @@ public record PortCapabilities(
         with = NAMES.stream().filter(with::contains).toList();
     }
 
-    /** Creates capabilities without settings or notes, and with majority quorums. */
-    public PortCapabilities(List<String> with, boolean reuse, boolean many, boolean onAppend, boolean orderedLinks) {
-        this(with, reuse, many, onAppend, orderedLinks, false, "", AdapterNotes.NONE, Map.of());
-    }
-
     private static Map<Integer, Quorums> parseQuorums(JsonFields byVoterCount) throws ProtocolException {
         Map<Integer, Quorums> quorums = new HashMap<>();
         for (String key : byVoterCount.names()) {

@@ -13,6 +13,7 @@ import dev.checkedraft.examples.ClientCounts;
 import dev.checkedraft.examples.ExampleSchedules;
 import dev.checkedraft.examples.RestoreSchedule;
 import dev.checkedraft.existing.ExistingAdapter;
+import dev.checkedraft.port.AdapterNotes;
 import dev.checkedraft.port.Extra;
 import dev.checkedraft.port.Failure;
 import dev.checkedraft.port.PortCapabilities;
@@ -85,7 +86,8 @@ class RaftsInUseTest {
     void etcdRefusesSnapshotAsOutgoingVoter() throws IOException, InterruptedException {
         List<String> command = List.of(etcd("full").toString());
         List<String> with = List.of("prevote", "checkquorum", "transfer", "reads", "snapshots");
-        PortCapabilities capabilities = new PortCapabilities(PortCapabilities.NAMES, true, false, false, false);
+        PortCapabilities capabilities = new PortCapabilities(
+                PortCapabilities.NAMES, true, false, false, false, false, "", AdapterNotes.NONE, Map.of());
         Adapter adapter = ExistingAdapter.of(() -> PortProcess.start(command), PortingKit.PATIENCE, capabilities);
         long seed = new RandomRun(OPTIONS.forGenerators(), 21).seed();
         Setup setup = Setup.of(4, seed).with(4, 1).voting(3).doing(with);

@@ -3,10 +3,12 @@ package dev.checkedraft.conform.generate;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 
 import dev.checkedraft.drive.Level;
+import dev.checkedraft.port.AdapterNotes;
 import dev.checkedraft.port.PortCapabilities;
 import dev.checkedraft.schedule.Setup;
 import java.util.HashSet;
 import java.util.List;
+import java.util.Map;
 import java.util.Set;
 import java.util.stream.Collectors;
 import java.util.stream.IntStream;
@@ -18,7 +20,8 @@ class RandomRunTest {
     private static final GeneratorOptions OPTIONS = new GeneratorOptions(0, 1, Level.ALL, 200, Set.of(), false);
 
     private static List<Setup> setups(String... with) {
-        PortCapabilities capabilities = new PortCapabilities(List.of(with), false, false, true, false);
+        PortCapabilities capabilities =
+                new PortCapabilities(List.of(with), false, false, true, false, false, "", AdapterNotes.NONE, Map.of());
         return IntStream.rangeClosed(1, 60)
                 .mapToObj(run -> new RandomRun(OPTIONS, run).adapterSetup(capabilities))
                 .toList();
