@@ -39,22 +39,36 @@ final class PipeGrading {
     }
 
     /**
-     * The rules with the events so far. Reads the rest of the input only if the grade was asked for, since it may never end.
+     * The rules with the events so far. The input may never end, so this reads on only if the grade was asked for, or if
+     * nothing but the rules can give a verdict.
      *
      * @param hasEnded whether the replay has read the whole input
+     * @param hasGivenUp whether the replay has stopped without a finding
      */
-    TraceRules finish(boolean hasEnded) {
-        if (isAskedFor) {
+    TraceRules finish(boolean hasEnded, boolean hasGivenUp) {
+        boolean isWhole = hasEnded && events <= MAX_UNASKED;
+        if (isAskedFor || (hasGivenUp && events <= MAX_UNASKED)) {
             try {
-                for (TraceEvent event = reader.next(); event != null; event = reader.next()) {
-                    add(event, new TraceLocation(reader.name(), reader.line()));
-                }
+                isWhole = readOn();
             } catch (IOException e) {
                 rules.leaveOut("the rest, which cannot be read: " + e.getMessage());
+                return rules;
             }
-        } else if (!hasEnded || events > MAX_UNASKED) {
+        }
+        if (!isWhole) {
             rules.leaveOut("the rest of the input, which is read only with --fail-on unsafe, or from a file");
         }
         return rules;
+    }
+
+    /** Adds the events that the replay has not read, as far as they are collected. Returns whether that was all of them. */
+    private boolean readOn() throws IOException {
+        for (TraceEvent event = reader.next(); event != null; event = reader.next()) {
+            if (!isAskedFor && events == MAX_UNASKED) {
+                return false;
+            }
+            add(event, new TraceLocation(reader.name(), reader.line()));
+        }
+        return true;
     }
 }

@@ -38,6 +38,7 @@ final class EventSteps {
     private final Agreement agreement;
     private final TraceLocation where;
     private final ReplayTool.Visits visits;
+    private final WorkBudget budget;
     /** Whether only Raft.tla is allowed, so that disks need not be tracked. */
     private final boolean strict;
 
@@ -59,12 +60,14 @@ final class EventSteps {
         spec = inputs.spec();
         agreement = inputs.agreement();
         visits = inputs.visits();
+        budget = inputs.budget();
         strict = inputs.options().strict();
         all = inputs.triesAll();
     }
 
     Found byRaft(EventValues values, TLCState from, @Nullable RecordValue message) {
         List<TLCState> steps = spec.steps(values, from, message, visits);
+        budget.spend((long) WorkBudget.STEP * Math.max(1, steps.size()));
         List<AnyStep> explained = new ArrayList<>(1);
         boolean agrees = false;
         for (int k = 0; k < steps.size(); k++) {
@@ -104,6 +107,7 @@ final class EventSteps {
         boolean findsAll = all || values.event.action() == TraceAction.SEND_HEARTBEAT;
         AnySteps any = new AnySteps(new StepQuery(spec, agreement, values, from, message, this::sent), findsAll);
         List<AnyStep> steps = any.find();
+        budget.spend((long) WorkBudget.STEP * (1 + steps.size() + any.others().size()));
         PackedMessage sentByEvent = values.event.action().isSend() ? values.sent : null;
         if (sentByEvent != null && sentByEvent.get(PackedMessage.LEADER_COMMIT) == PackedMessage.UNKNOWN) {
             steps.forEach(step -> step.sent().forEach(packet -> packet.isCommitAssumed = true));
@@ -119,6 +123,7 @@ final class EventSteps {
             EarlierStates earlier,
             RareSteps.Acknowledgements acknowledgements) {
         StepQuery query = new StepQuery(spec, agreement, values, from, message, this::sent);
+        budget.spend(WorkBudget.RARE_STEPS);
         return new RareSteps(query, earlier, acknowledgements).find();
     }
 

@@ -31,19 +31,26 @@ final class ReplayParts {
 
     /** The parts that a {@linkplain Resumption resumed} replay takes over from the one that has diverged. */
     record History(
-            StartingRoles roles, AssumedTerms terms, LogMemory memory, MessageStore messages, RejoinRule rejoins) {
+            StartingRoles roles,
+            AssumedTerms terms,
+            LogMemory memory,
+            MessageStore messages,
+            RejoinRule rejoins,
+            WorkBudget budget) {
         /** The history of a trace that has had no event. */
-        static History atStart(TraceHeader header, ValidatorOptions options, SpecEvaluator spec, TLCState initial) {
+        static History atStart(
+                TraceHeader header, ValidatorOptions options, SpecEvaluator spec, TLCState initial, WorkBudget budget) {
             return new History(
                     new StartingRoles(spec, header),
                     new AssumedTerms(spec, header, initial),
                     new LogMemory(spec.cluster(), options.bytes() / 8),
                     new MessageStore(options.messages()),
-                    new RejoinRule(header, spec));
+                    new RejoinRule(header, spec),
+                    budget);
         }
 
         History after(TraceEvent diverging) {
-            return new History(roles, terms, memory.copy(), messages, rejoins.after(diverging));
+            return new History(roles, terms, memory.copy(), messages, rejoins.after(diverging), budget);
         }
     }
 
@@ -71,10 +78,20 @@ final class ReplayParts {
                 new UnloggedSends(spec, header.omits(), !options.strict()),
                 header.initial().isEmpty() ? null : new MessagesBefore(cluster, history.terms::initial),
                 history.terms,
-                untried);
+                untried,
+                history.budget);
         LateFields late = new LateFields(cluster, header.late());
         inputs = new EventTrial.Inputs(
-                spec, agreement, options, likely, messages, ambiguity, late, untried, evidence.visits());
+                spec,
+                agreement,
+                options,
+                likely,
+                messages,
+                ambiguity,
+                late,
+                untried,
+                evidence.visits(),
+                history.budget);
         steps = new StepFinder(inputs, header.observes(), assumptions, evidence);
         safety = new SafetyChecks(spec, options, edited);
         Divergences divergences = new Divergences(header.observes(), inputs, history.roles, steps, evidence);

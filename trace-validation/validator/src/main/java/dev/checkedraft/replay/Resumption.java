@@ -25,6 +25,7 @@ public final class Resumption {
         messages = diverged.parts.history.messages();
         sentBefore = messages.added();
         messages.forgetUndo(sentBefore);
+        diverged.parts.history.budget().resume();
     }
 
     /**

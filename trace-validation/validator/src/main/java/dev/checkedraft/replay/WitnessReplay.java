@@ -59,6 +59,7 @@ public final class WitnessReplay {
         replay.parts.steps.narrowTo(this);
         replay.parts.history.rejoins().mayBacktrack();
         replay.untried().skipMessages();
+        inputs.budget().startWitnessSearch();
     }
 
     /** The underlying replay, for its verdict. Give events to {@link #tryEvent} instead of feeding them to it. */

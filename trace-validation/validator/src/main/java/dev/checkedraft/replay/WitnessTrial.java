@@ -181,6 +181,7 @@ final class WitnessTrial {
     }
 
     private void rank(Move move) {
+        inputs.budget().spend(WorkBudget.STEP + Successors.cost(move.from));
         SpecState state = successor(move);
         StateRanking ranking = new StateRanking(witness, state).rank();
         // An open reply can still become whatever a later event needs.

@@ -6,6 +6,7 @@ import dev.checkedraft.replay.Untried;
 import dev.checkedraft.replay.ValidatorOptions;
 import dev.checkedraft.replay.Verdict;
 import dev.checkedraft.replay.WitnessReplay;
+import dev.checkedraft.replay.WorkBudget;
 import dev.checkedraft.replay.anyraft.UnknownValues;
 import dev.checkedraft.replay.safety.EditedProperties;
 import dev.checkedraft.replay.tlc.EventValues;
@@ -53,6 +54,7 @@ public final class TraceValidator {
     private final UnknownValues unknownValues;
     private final RepeatedVoters repeatedVoters = new RepeatedVoters();
     private final int likely;
+    private final WorkBudget budget;
     final VerdictChecks checks;
 
     /** Whether a witness search is possible. It needs room for its states, and cannot tell an edited action from a choice. */
@@ -103,7 +105,8 @@ public final class TraceValidator {
         }
         edited = reportsTheorems ? EditedProperties.ofTheorems(spec, options.strict()) : EditedProperties.of(spec);
         checks = new VerdictChecks(trace, spec, edited, reportsTheorems);
-        replay = new Replay(header, options, spec, edited, likely);
+        budget = new WorkBudget(options);
+        replay = new Replay(header, options, spec, edited, likely, budget);
         maySeekWitness = options.frontier() >= Replay.LIKELY && !spec.hasEditedActions();
         retry = new ReplayRetry(header, options, spec, maySeekWitness);
     }
@@ -165,7 +168,7 @@ public final class TraceValidator {
     Replay replay(ValidatorOptions newOptions, boolean all) {
         int tried = all ? Replay.ALL : likely;
         Replay fresh = resumption == null
-                ? new Replay(header, newOptions, spec, edited, tried)
+                ? new Replay(header, newOptions, spec, edited, tried, budget)
                 : resumption.start(newOptions, tried);
         WitnessSearch.limit(fresh, unwitnessed);
         return fresh;

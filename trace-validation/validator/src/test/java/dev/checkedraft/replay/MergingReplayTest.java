@@ -25,8 +25,13 @@ class MergingReplayTest {
     void backtrackingRemovesMessagesSentAfterMark() {
         TraceHeader header = new TraceHeader(TestRuns.header(3).servers(), Set.of(), Map.of());
         SpecEvaluator spec = SpecEvaluator.of(header.servers());
-        MergingReplay replay = MergingReplay.fromStart(
-                new Replay(header, ValidatorOptions.DEFAULT, spec, EditedProperties.of(spec), Replay.LIKELY));
+        MergingReplay replay = MergingReplay.fromStart(new Replay(
+                header,
+                ValidatorOptions.DEFAULT,
+                spec,
+                EditedProperties.of(spec),
+                Replay.LIKELY,
+                new WorkBudget(ValidatorOptions.DEFAULT)));
         EventValues election = new EventValues(
                 new TraceEvent(Action.START_ELECTION, "n1", null, null, null, Map.of()), spec.cluster());
         Map<String, Object> request =
@@ -54,8 +59,13 @@ class MergingReplayTest {
                 null,
                 Map.of("n1", Map.of("currentTerm", 1L, "votedFor", Optional.of("n1"))));
         SpecEvaluator spec = SpecEvaluator.of(header);
-        MergingReplay replay = MergingReplay.fromStart(
-                new Replay(header, ValidatorOptions.DEFAULT, spec, EditedProperties.of(spec), Replay.LIKELY));
+        MergingReplay replay = MergingReplay.fromStart(new Replay(
+                header,
+                ValidatorOptions.DEFAULT,
+                spec,
+                EditedProperties.of(spec),
+                Replay.LIKELY,
+                new WorkBudget(ValidatorOptions.DEFAULT)));
         EventValues proposal =
                 new EventValues(new TraceEvent(Action.PROPOSE, "n1", null, null, "v", Map.of()), spec.cluster());
 

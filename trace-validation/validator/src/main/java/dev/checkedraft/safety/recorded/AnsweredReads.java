@@ -10,9 +10,11 @@ import dev.checkedraft.safety.rules.Rule;
 import dev.checkedraft.safety.rules.UncheckedReasons;
 import dev.checkedraft.trace.Quorums;
 import dev.checkedraft.trace.ReportedState;
+import dev.checkedraft.trace.StateField;
 import dev.checkedraft.trace.TraceAction;
 import dev.checkedraft.trace.TraceEvent;
 import dev.checkedraft.trace.TraceHeader;
+import dev.checkedraft.trace.TraceLocation;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
@@ -49,8 +51,15 @@ final class AnsweredReads {
     private @Nullable Violation stale;
     private @Nullable String unchecked;
 
+    /** Whether every leader reports each commit in the event that makes it. */
+    private final boolean areCommitsPrompt;
+
+    /** See {@link #earlyCommit()}. */
+    private @Nullable TraceLocation earlyCommit;
+
     AnsweredReads(TraceHeader header) {
         commits = new ReportedCommits(header);
+        areCommitsPrompt = !header.late().contains(StateField.COMMIT_INDEX.label());
         Quorums quorums = Objects.requireNonNullElse(
                 header.quorums(), Quorums.majorities(header.servers().size()));
         long[] lengths = header.servers().stream()
@@ -105,6 +114,16 @@ final class AnsweredReads {
         if (commits.committed() > now.committed) {
             committedIn = Math.max(
                     server.highestTerm(), ReportedState.of(event.state()).currentTerm());
+            boolean isTold = event.action() == TraceAction.HANDLE_APPEND_ENTRIES
+                    || event.action() == TraceAction.HANDLE_HEARTBEAT;
+            if (earlyCommit == null
+                    && isTold
+                    && isOrdered
+                    && areCommitsPrompt
+                    && !now.mayLackCommits
+                    && commits.committed() > possiblyCommitted) {
+                earlyCommit = source.where();
+            }
         }
         if (event.action() == TraceAction.RESTART) {
             own.clear();
@@ -151,6 +170,15 @@ final class AnsweredReads {
             return UncheckedReasons.UNSEEN_INITIAL_ENTRIES;
         }
         return Checked.FULLY;
+    }
+
+    /**
+     * The first line in which a follower learns of a commit that no leader has made yet; null if there is none. Lines that
+     * are sorted by skewed clocks look like that, and the leader's next read then looks stale.
+     */
+    @Nullable
+    TraceLocation earlyCommit() {
+        return earlyCommit;
     }
 
     /** The first stale answer; null if there is none. */
