@@ -96,6 +96,10 @@ final class ErringRun {
                 .orElseThrow();
     }
 
+    static ErringRun withoutMistakes(long seed) {
+        return new ErringRun(seed, false, Plot.PLAIN);
+    }
+
     /** The run with mistakes whose {@link #toString} shows this seed. */
     static ErringRun withSeed(long seed, Plot plot) {
         return new ErringRun(seed, true, plot);

@@ -4,6 +4,7 @@ import static dev.checkedraft.truth.Recording.object;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertNotEquals;
+import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import dev.checkedraft.conform.ConformOptions;
 import dev.checkedraft.conform.ConformReport;
@@ -20,6 +21,8 @@ import java.util.List;
 import java.util.Map;
 import java.util.Random;
 import java.util.Set;
+import java.util.function.Supplier;
+import org.apache.commons.io.FileUtils;
 
 /**
  * Compares what {@code --fail-on unsafe} says of an {@link ErringRun}, in each form, with its oracles. A run that breaks
@@ -29,6 +32,7 @@ final class GradeCheck {
     static final String LOSES_DATA = "loses data";
     static final String BREAKS_A_RULE = "breaks a rule";
     static final String DEVIATES = "keeps the rules, and is graded deviates";
+    static final String ACCEPTED = "is correct, and accepted";
 
     private final ErringRun run;
     private final RunOracle oracle;
@@ -57,6 +61,36 @@ final class GradeCheck {
         return complete.exit() == 0 && split.exit() != 0
                 ? "keeps the rules, but passes only as one file"
                 : "keeps the rules, and is graded " + grade;
+    }
+
+    /**
+     * Checks the run in a {@link StyledRecording}. If the complete trace is accepted, no truthful part of it is accused, even
+     * of a deviation. If the remaining lines show harm, they do not pass. Returns the outcome, for statistics.
+     */
+    String checkStyle(boolean startsMidRun, boolean isMixed) throws IOException {
+        boolean isRight = !run.hasErred()
+                && validate(ErringRecording.trace(run, Set.of(), false)).exit() == 0;
+        Input styled = StyledRecording.draw(run, startsMidRun, isMixed, random);
+        Result result = validate(styled);
+        Supplier<String> text = () -> run + ": " + result + " for " + styled;
+        assertFalse(
+                result.exit() == 0
+                        && !Harm.inTrace(styled.header(), styled.lines()).isEmpty(),
+                text);
+        if (!isRight) {
+            return "has a mistake";
+        }
+        assertTrue(result.exit() == 0 || result.exit() == 3, text);
+        return result.exit() == 0 ? ACCEPTED : "is correct, and undecided";
+    }
+
+    private Result validate(Input input) throws IOException {
+        Path folder = Files.createTempDirectory("truth");
+        try {
+            return WaysIn.validateWithOnly(input.write(run.servers, folder), List.of());
+        } finally {
+            FileUtils.deleteDirectory(folder.toFile());
+        }
     }
 
     /** Like {@link #checkAllForms}, for the forms that go with the run's {@link ErringRun.Plot}. */

@@ -126,6 +126,29 @@ class TruthTest {
         });
     }
 
+    /** Traces that start mid-run without messages, and servers that log different fields. */
+    @Property(tries = 12, shrinking = ShrinkingMode.OFF)
+    void guessesAccuseNoCorrectRun(@ForAll("seeds") long seed) throws IOException {
+        checkStyle(seed);
+    }
+
+    @Property(tries = 1200, shrinking = ShrinkingMode.OFF)
+    @Tag("long") // thousands of traces
+    void guessesAccuseNoneOfManyCorrectRuns(@ForAll("seeds") long seed) throws IOException {
+        Statistics.collect(checkStyle(seed));
+        // A checker that decides nothing would satisfy every other assertion.
+        Statistics.coverage(outcomes -> outcomes.check(GradeCheck.ACCEPTED).percentage(share -> share > 35));
+    }
+
+    private static String checkStyle(long seed) throws IOException {
+        Random random = new Random(seed);
+        ErringRun run = random.nextInt(4) == 0
+                ? ErringRun.from(random.nextLong())
+                : ErringRun.withoutMistakes(random.nextLong());
+        boolean isMixed = random.nextBoolean();
+        return new GradeCheck(run, random).checkStyle(!isMixed || random.nextBoolean(), isMixed);
+    }
+
     /** A no-op of one server turns into a value. Both are committed, but no value is reported as applied. */
     @Example
     void committedNoOpAndValueDoNotConform() throws IOException {

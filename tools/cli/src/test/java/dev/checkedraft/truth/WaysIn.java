@@ -23,6 +23,7 @@ import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.function.Supplier;
+import java.util.stream.Stream;
 import tools.jackson.databind.JsonNode;
 import tools.jackson.databind.ObjectMapper;
 import tools.jackson.databind.node.ObjectNode;
@@ -70,7 +71,13 @@ final class WaysIn {
 
     /** Like {@link #validate}, for files in which a faulty server may have broken the format. */
     static Result validateOrRefuse(List<String> files, List<String> options) {
-        List<String> line = new ArrayList<>(List.of("validate", "--format=json", FRONTIER));
+        return validateWithOnly(
+                files, Stream.concat(Stream.of(FRONTIER), options.stream()).toList());
+    }
+
+    /** Like {@link #validateOrRefuse}, with the default limits, which allow the witness search. */
+    static Result validateWithOnly(List<String> files, List<String> options) {
+        List<String> line = new ArrayList<>(List.of("validate", "--format=json"));
         line.addAll(files.size() > 1 ? List.of("--merge") : List.of());
         line.addAll(options);
         line.addAll(files);

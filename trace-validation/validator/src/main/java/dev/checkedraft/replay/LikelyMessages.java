@@ -45,6 +45,9 @@ final class LikelyMessages {
     /** The most recent matching messages that were sent in every state. */
     private final List<PackedMessage> stored;
 
+    /** The responses that later events need from this server, if the event does not say what it responds. */
+    private final List<PackedMessage> awaited;
+
     /** @param pattern the known fields of the message that the event handled */
     LikelyMessages(WitnessReplay witness, EventValues values, PackedMessage pattern) {
         sources = witness.inputs.messages();
@@ -53,6 +56,7 @@ final class LikelyMessages {
         effort = witness.effort();
         this.values = values;
         this.pattern = pattern;
+        awaited = values.determinesSentMessages() ? List.of() : witness.awaitedFrom(values.nodeIndex);
         stored = pattern.isComplete()
                 ? Stream.ofNullable(sources.store().find(pattern)).toList()
                 : sources.store().matching(pattern, Replay.LIKELY * effort.depth());
@@ -68,6 +72,7 @@ final class LikelyMessages {
         for (List<PackedMessage> replies : state.guesses().openReplies()) {
             replies.stream().filter(reply -> reply.agreesWith(pattern)).forEach(sent::add);
         }
+        sent.addAll(sources.guesses(values, state));
         TLCState vars = state.vars();
         int termAfter = known(vars, StateField.CURRENT_TERM);
         if (!effort.triesAnyRaft()) {
@@ -77,6 +82,9 @@ final class LikelyMessages {
         Set<Value> staleLeaders = new HashSet<>();
         List<Sender> senders = sources.unlogged().senders(vars, state.leaderships(), pattern);
         for (Sender sender : senders) {
+            if (sender.term() <= termAfter) {
+                addAwaited(selected, state, sender);
+            }
             if (sender.term() < Variables.term(vars, values.node)) {
                 if (staleLeaders.add(sender.leader())) {
                     int index = values.sent == null ? 0 : Math.max(0, values.sent.get(MATCH_INDEX));
@@ -86,7 +94,6 @@ final class LikelyMessages {
                 addUnlogged(selected, state, sender);
             }
         }
-        Stream.ofNullable(sources.inFlightAtStart(pattern)).forEach(selected::add);
         return selected;
     }
 
@@ -174,6 +181,33 @@ final class LikelyMessages {
             indexes.add(index);
         }
         return indexes;
+    }
+
+    /** Adds a request for each response to this leader that a later event needs. */
+    private void addAwaited(List<PackedMessage> selected, SpecState state, Sender sender) {
+        TLCState vars = state.vars();
+        int common =
+                LogValue.commonPrefix(Variables.log(sender.state(), sender.leader()), Variables.log(vars, values.node));
+        int commit = Math.min(sender.commitIndex(), known(vars, StateField.COMMIT_INDEX));
+        int term = Math.max(sender.term(), Variables.term(vars, values.node));
+        for (PackedMessage reply : awaited) {
+            int index = reply.get(MATCH_INDEX);
+            boolean isToSender =
+                    reply.get(PackedMessage.TO) == sources.cluster().indexOf(sender.leader());
+            if (reply.kind == PackedMessage.Kind.APPEND_ENTRIES_RESPONSE
+                    && isToSender
+                    && reply.get(TERM) == term
+                    && !sources.isSent(state, reply)) {
+                sources.unlogged()
+                        .addNearest(
+                                selected,
+                                sender,
+                                pattern,
+                                reply.get(FLAG) == 0 ? index : Math.min(common, index),
+                                index,
+                                commit);
+            }
+        }
     }
 
     /** Derives a leader's requests from the two logs: one for each index that is worth reaching or acknowledging. */

@@ -22,7 +22,8 @@ record ReplayChecks(
         RejoinRule rejoins,
         LogMemory memory,
         EvidenceCount evidence,
-        Divergences divergences) {
+        Divergences divergences,
+        StartDoubts doubts) {
 
     /** Ends the safety checks, because what follows is only one of several orders. */
     void allowBacktracking() {
@@ -61,6 +62,10 @@ record ReplayChecks(
         ReadSafety.Wrong breach = safety.checkRead(values, frontier, where, evidence);
         if (breach == null) {
             return safety.verdict(values, where, evidence);
+        }
+        String doubt = doubts.aboutRead();
+        if (doubt != null) {
+            return new Verdict.Undecided(where, doubt, evidence.soFar(), Cause.NO_WITNESS);
         }
         return divergences.at(
                 values, where, frontier, breach.what(), breach.kind() == ReadSafety.Wrong.Kind.UNCONFIRMED);

@@ -2,6 +2,7 @@ package dev.checkedraft.replay;
 
 import dev.checkedraft.replay.anyraft.Ambiguity;
 import dev.checkedraft.replay.anyraft.LateFields;
+import dev.checkedraft.replay.messages.InFlightGuesses;
 import dev.checkedraft.replay.messages.MessageStore;
 import dev.checkedraft.replay.messages.MessagesBefore;
 import dev.checkedraft.replay.messages.UnloggedSends;
@@ -72,11 +73,13 @@ final class ReplayParts {
         assumptions = new Assumptions(history.roles, matches, history.terms, options.strict());
         evidence = new EvidenceCount(spec.branches(), header.observes());
         untried = new Untried(ambiguity, options.strict(), likely == Replay.ALL);
+        MessagesBefore before = header.initial().isEmpty() ? null : new MessagesBefore(cluster, history.terms::initial);
         MessageSources messages = new MessageSources(
                 cluster,
                 history.messages,
                 new UnloggedSends(spec, header.omits(), !options.strict()),
-                header.initial().isEmpty() ? null : new MessagesBefore(cluster, history.terms::initial),
+                before,
+                before == null ? null : new InFlightGuesses(header, cluster, before, history.terms::initial),
                 history.terms,
                 untried,
                 history.budget);
@@ -92,10 +95,11 @@ final class ReplayParts {
                 untried,
                 evidence.visits(),
                 history.budget);
-        steps = new StepFinder(inputs, header.observes(), assumptions, evidence);
+        StartDoubts doubts = new StartDoubts(inputs, history.roles, history.terms, header.late());
+        steps = new StepFinder(inputs, header.observes(), assumptions, doubts, evidence);
         safety = new SafetyChecks(spec, options, edited);
         Divergences divergences = new Divergences(header.observes(), inputs, history.roles, steps, evidence);
-        checks = new ReplayChecks(inputs, safety, history.rejoins, history.memory, evidence, divergences);
+        checks = new ReplayChecks(inputs, safety, history.rejoins, history.memory, evidence, divergences, doubts);
     }
 
     /** Returns an action that undoes all events from now on, except for their changes of the frontier. Run it at most once. */

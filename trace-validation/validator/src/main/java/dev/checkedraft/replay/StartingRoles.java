@@ -55,6 +55,7 @@ final class StartingRoles implements Assumption {
         TraceAction action = values.event.action();
         boolean startsAfresh = action.is(Action.START_ELECTION) || action.is(Action.RESTART);
         if (action.is(Action.HANDLE_REQUEST_VOTE_RESPONSE)
+                || action == TraceAction.LEAD
                 || (values.reported().state().campaigns() && !startsAfresh)) {
             return SpecState.map(states, vars -> InitialState.standing(vars, values.node, List.of(values.node)));
         } else if (!values.isOfLeader()) {
@@ -72,25 +73,18 @@ final class StartingRoles implements Assumption {
     }
 
     /**
-     * For a vote response to a server that was already a candidate when the trace began: returns the states in which it has
+     * For an event in which a server may win an election that it started before the trace: returns the states in which it has
      * counted every vote that it may have received before the trace. Empty for other events, and if the header lists its votes.
      */
     @Override
     public List<SpecState> alternatives(EventValues values, List<SpecState> states) {
-        if (!values.event.action().is(Action.HANDLE_REQUEST_VOTE_RESPONSE)) {
+        TraceAction action = values.event.action();
+        boolean mayWin = action == TraceAction.HANDLE_REQUEST_VOTE_RESPONSE || action == TraceAction.LEAD;
+        if (!mayWin || !hasUnknownVotes(values, states.getFirst().vars())) {
             return List.of();
         }
-        TLCState first = states.get(0).vars();
-        int itsTerm = Variables.term(first, values.node);
+        int itsTerm = Variables.term(states.getFirst().vars(), values.node);
         String node = values.event.node();
-        ReportedState initial = ReportedState.initial(header, node);
-        boolean isInFirstCampaign =
-                Variables.role(first, values.node).equals(Variables.CANDIDATE) && itsTerm == initial.currentTerm();
-        boolean listsVotes = !initial.role().isEmpty()
-                && header.initial().getOrDefault(node, Map.of()).containsKey(StateField.VOTES_GRANTED.label());
-        if (!isInFirstCampaign || listsVotes) {
-            return List.of();
-        }
 
         List<Value> voters = new ArrayList<>(List.of(values.node));
         header.initial().forEach((server, fields) -> {
@@ -103,6 +97,27 @@ final class StartingRoles implements Assumption {
             }
         });
         return SpecState.map(states, vars -> InitialState.standing(vars, values.node, voters));
+    }
+
+    /** Whether the event's server is still in the campaign that it began before the trace, with votes that the header omits. */
+    private boolean hasUnknownVotes(EventValues values, TLCState vars) {
+        String node = values.event.node();
+        ReportedState initial = ReportedState.initial(header, node);
+        boolean listsVotes = !initial.role().isEmpty()
+                && header.initial().getOrDefault(node, Map.of()).containsKey(StateField.VOTES_GRANTED.label());
+        return !listsVotes
+                && Variables.role(vars, values.node).equals(Variables.CANDIDATE)
+                && Variables.term(vars, values.node) == initial.currentTerm();
+    }
+
+    /** Whether an event leaves its server's role to a guess: the server may have won by votes from before the trace, or never campaigned. */
+    boolean mayHideRole(EventValues values, TLCState before) {
+        boolean isGuessed = unknown.contains(values.event.node())
+                && ReportedState.initial(header, values.event.node()).role().isEmpty();
+        return values.event.action() == TraceAction.HANDLE_REQUEST_VOTE_RESPONSE
+                && hasUnknownVotes(values, before)
+                && !values.reported().reports(StateField.ROLE)
+                && (isGuessed || !values.reported().keeps(header.observes(), StateField.ROLE.label()));
     }
 
     @Override

@@ -16,6 +16,7 @@ final class StateRanking {
 
     private final MessageSources sources;
     private final TlcValues cluster;
+    private final WitnessReplay witness;
     private final Outlook outlook;
     private final int depth;
     private final SpecState state;
@@ -30,6 +31,7 @@ final class StateRanking {
     StateRanking(WitnessReplay witness, SpecState state) {
         sources = witness.inputs.messages();
         cluster = sources.cluster();
+        this.witness = witness;
         outlook = witness.outlook;
         depth = witness.effort().depth();
         this.state = state;
@@ -41,6 +43,7 @@ final class StateRanking {
         score = -state.guesses().penalty();
         for (int server = 0; server < cluster.names().size(); server++) {
             rank(server);
+            rankReplies(server);
         }
         return this;
     }
@@ -77,6 +80,17 @@ final class StateRanking {
                 score += (long) UNIT * votes.size();
                 sign(votes.fingerPrint(0));
             }
+        }
+    }
+
+    /** A response that a later event reports must have been sent by then. The earlier that event is, the more it counts. */
+    private void rankReplies(int server) {
+        int weight = 4 * UNIT;
+        for (PackedMessage reply : witness.awaitedFrom(server)) {
+            boolean isSent = mayBeSent(reply);
+            score += isSent ? weight : 0;
+            sign(isSent ? 1 : 0);
+            weight = Math.max(UNIT, weight / 2);
         }
     }
 

@@ -1,6 +1,7 @@
 package dev.checkedraft.replay;
 
 import dev.checkedraft.replay.tlc.EventValues;
+import dev.checkedraft.replay.tlc.PackedMessage;
 import dev.checkedraft.trace.StateField;
 import dev.checkedraft.trace.TraceLocation;
 import java.util.Comparator;
@@ -40,6 +41,7 @@ public final class WitnessReplay {
 
     final EventTrial.Inputs inputs;
     final Outlook outlook;
+    private final AwaitedReplies awaited = new AwaitedReplies();
 
     /** Is told each move that the search keeps, and the state after it, so that a test can write the witness out. */
     BiConsumer<WitnessTrial.Move, SpecState> listener = (move, state) -> {};
@@ -95,6 +97,12 @@ public final class WitnessReplay {
     /** Reads ahead to the next event of its server. */
     public void foresee(EventValues values) {
         outlook.add(values);
+        awaited.foresee(values);
+    }
+
+    /** The next few responses of a server that later events handle, and that not every state has sent yet. */
+    List<PackedMessage> awaitedFrom(int server) {
+        return awaited.from(server, inputs.messages().store(), effort.depth());
     }
 
     /**
@@ -104,13 +112,18 @@ public final class WitnessReplay {
      */
     public boolean tryEvent(EventValues values, TraceLocation where, boolean needsBest) {
         this.needsBest = needsBest;
-        return replay.tryEvent(values, where, 0);
+        boolean isExplained = replay.tryEvent(values, where, 0);
+        if (isExplained) {
+            awaited.pass(values);
+        }
+        return isExplained;
     }
 
     /** Marks the current state, for one {@link #backtrackTo}. */
     public MergingReplay.Mark mark() {
+        List<Runnable> restores = List.of(replay.parts.mark(), awaited.mark());
         return new MergingReplay.Mark(
-                replay.frontier(), inputs.messages().store().added(), replay.parts.mark());
+                replay.frontier(), inputs.messages().store().added(), () -> restores.forEach(Runnable::run));
     }
 
     public void backtrackTo(MergingReplay.Mark mark) {

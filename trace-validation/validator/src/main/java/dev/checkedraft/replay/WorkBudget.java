@@ -19,21 +19,24 @@ public final class WorkBudget {
     static final int RARE_STEPS = 100;
 
     /** The full budget, unless {@code --frontier} is raised. */
-    private static final long FULL = Long.getLong("full", 8_000_000);
+    private static final long FULL = 12_000_000;
 
-    private static final long REFILL = Long.getLong("refill", 4_000);
+    /** The refill for one event and server. It is a few times what the witness search needs on average. */
+    private static final long REFILL = 500;
 
     private final long full;
+    private final long refill;
 
     private long left;
 
-    /** The most events that any replay has explained since the start of the trace, or since the last divergence. */
+    /** The most events that a replay has explained since the trace began or diverged, or the witness search began. */
     private long furthest;
 
-    public WorkBudget(ValidatorOptions options) {
-        full = FULL
-                * Math.max(options.frontier(), ValidatorOptions.DEFAULT.frontier())
-                / ValidatorOptions.DEFAULT.frontier();
+    /** Creates the full budget for a cluster with this many servers. Raising {@code --frontier} raises it in proportion. */
+    public WorkBudget(ValidatorOptions options, int servers) {
+        double scale = Math.max(1.0, (double) options.frontier() / ValidatorOptions.DEFAULT.frontier());
+        full = (long) (scale * FULL);
+        refill = (long) (scale * REFILL * servers);
         left = full;
     }
 
@@ -54,7 +57,7 @@ public final class WorkBudget {
     void reach(long events) {
         if (events > furthest) {
             furthest = events;
-            left = Math.min(full, left + REFILL * (full / FULL));
+            left = Math.min(full, left + refill);
         }
     }
 

@@ -164,7 +164,7 @@ final class MergeSearch {
         } else if (attempt.replay().untried().hasMessages() || (queues.settled() == 0 && mayExplainOtherwise())) {
             restartWithAllMessages(where, diverged);
         } else {
-            finalVerdict = diverged;
+            finalVerdict = attempt.replay().unlessInDoubt(diverged);
         }
     }
 

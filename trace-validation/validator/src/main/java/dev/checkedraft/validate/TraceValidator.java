@@ -105,7 +105,7 @@ public final class TraceValidator {
         }
         edited = reportsTheorems ? EditedProperties.ofTheorems(spec, options.strict()) : EditedProperties.of(spec);
         checks = new VerdictChecks(trace, spec, edited, reportsTheorems);
-        budget = new WorkBudget(options);
+        budget = new WorkBudget(options, header.servers().size());
         replay = new Replay(header, options, spec, edited, likely, budget);
         maySeekWitness = options.frontier() >= Replay.LIKELY && !spec.hasEditedActions();
         retry = new ReplayRetry(header, options, spec, maySeekWitness);

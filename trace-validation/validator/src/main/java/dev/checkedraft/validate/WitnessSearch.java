@@ -246,7 +246,7 @@ final class WitnessSearch {
     static Verdict moreTelling(@Nullable Verdict ofSearch, Verdict exhaustive) {
         return ofSearch != null
                         && exhaustive instanceof Verdict.Undecided open
-                        && open.cause() == Cause.LIMIT
+                        && (open.cause() == Cause.LIMIT || open.cause() == Cause.NO_WITNESS)
                         && open.evidence().events() <= ofSearch.evidence().events()
                 ? ofSearch
                 : exhaustive;

@@ -31,7 +31,7 @@ class MergingReplayTest {
                 spec,
                 EditedProperties.of(spec),
                 Replay.LIKELY,
-                new WorkBudget(ValidatorOptions.DEFAULT)));
+                new WorkBudget(ValidatorOptions.DEFAULT, 3)));
         EventValues election = new EventValues(
                 new TraceEvent(Action.START_ELECTION, "n1", null, null, null, Map.of()), spec.cluster());
         Map<String, Object> request =
@@ -65,7 +65,7 @@ class MergingReplayTest {
                 spec,
                 EditedProperties.of(spec),
                 Replay.LIKELY,
-                new WorkBudget(ValidatorOptions.DEFAULT)));
+                new WorkBudget(ValidatorOptions.DEFAULT, 3)));
         EventValues proposal =
                 new EventValues(new TraceEvent(Action.PROPOSE, "n1", null, null, "v", Map.of()), spec.cluster());
 

@@ -16,7 +16,7 @@ public enum TraceStyle {
     RECEIVED_MESSAGES,
     ALL_MESSAGES;
 
-    private Set<String> observes() {
+    public Set<String> observes() {
         return this == ROLES
                 ? Set.of("currentTerm", "role", "commitIndex")
                 : Set.of("currentTerm", "votedFor", "role", "commitIndex", "log");
@@ -36,7 +36,8 @@ public enum TraceStyle {
                 .toList();
     }
 
-    private TraceEvent event(TraceEvent event) {
+    /** One event in this style. */
+    public TraceEvent event(TraceEvent event) {
         Map<String, Object> msg = switch (this) {
             case ROLES, NO_MESSAGES -> null;
             case TYPE_AND_SENDER -> event.msg() == null ? null : only(event.msg(), Set.of("type", "from"));

@@ -58,6 +58,21 @@ public final class MessagesBefore {
         return matching(known, false);
     }
 
+    /** Whether a server may have sent a message of this kind, term and outcome, whatever its indexes are. */
+    boolean mayHaveSent(PackedMessage origin) {
+        Value sender = cluster.name(origin.get(FROM));
+        int term = origin.get(TERM);
+        if (term < 1 || term > Variables.term(initial.get(), sender)) {
+            return false;
+        }
+        Server from = new Server(initial.get(), sender, term, false);
+        return switch (origin.kind.message) {
+            case REQUEST_VOTE_RESPONSE -> origin.get(FLAG) == 0 || from.mayHaveVotedFor(cluster.name(origin.get(TO)));
+            case APPEND_ENTRIES_RESPONSE -> true;
+            default -> from.mayHaveCampaigned();
+        };
+    }
+
     /** @param areLogsUnchanged whether to assume that no server has replaced entries since it sent a message */
     private @Nullable PackedMessage matching(PackedMessage known, boolean areLogsUnchanged) {
         if (known.get(FROM) == UNKNOWN || known.get(TO) == UNKNOWN) {
@@ -65,20 +80,19 @@ public final class MessagesBefore {
         }
         int lastTerm = Variables.term(initial.get(), cluster.name(known.get(FROM)));
         PackedMessage message = known.orElse(TERM, lastTerm);
-        int term = message.get(TERM);
-        if (term < 1 || term > lastTerm) {
+        if (!mayHaveSent(message)) {
             return null;
         }
+        int term = message.get(TERM);
         Server from = new Server(initial.get(), cluster.name(known.get(FROM)), term, areLogsUnchanged);
         Server to = new Server(initial.get(), cluster.name(known.get(TO)), term, areLogsUnchanged);
         return switch (known.kind.message) {
-            case REQUEST_VOTE -> from.mayHaveCampaigned() ? withLogEntry(message, from) : null;
-            case REQUEST_VOTE_RESPONSE ->
-                message.get(FLAG) == 0 || from.mayHaveVotedFor(to.name) ? message.orElse(FLAG, 1) : null;
-            case APPEND_ENTRIES -> from.mayHaveCampaigned() ? withEntries(message, from) : null;
+            case REQUEST_VOTE -> withLogEntry(message, from);
+            case REQUEST_VOTE_RESPONSE -> message.orElse(FLAG, 1);
+            case APPEND_ENTRIES -> withEntries(message, from);
             case APPEND_ENTRIES_RESPONSE -> withMatchIndex(message.orElse(FLAG, 1), from, to);
             // A Heartbeat. With a default, this still compiles if a fork adds a kind of message.
-            default -> from.mayHaveCampaigned() ? withCommit(message, from, Integer.MAX_VALUE) : null;
+            default -> withCommit(message, from, Integer.MAX_VALUE);
         };
     }
 

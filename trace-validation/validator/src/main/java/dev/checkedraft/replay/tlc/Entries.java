@@ -259,4 +259,19 @@ public final class Entries {
         }
         return h;
     }
+
+    /** The first index in {@code [low, high)} whose entry has a term above {@code term}; {@code high} if there is none. */
+    public static int firstAbove(Value log, int low, int high, int term) {
+        int first = low;
+        int end = high;
+        while (first < end) {
+            int middle = (first + end) >>> 1;
+            if (get(log, middle).term() > term) {
+                end = middle;
+            } else {
+                first = middle + 1;
+            }
+        }
+        return first;
+    }
 }

@@ -1,0 +1,183 @@
+package dev.checkedraft.replay;
+
+import dev.checkedraft.replay.messages.InFlightGuesses;
+import dev.checkedraft.replay.tlc.EventValues;
+import dev.checkedraft.replay.tlc.PackedMessage;
+import dev.checkedraft.replay.tlc.Variables;
+import dev.checkedraft.trace.TraceAction;
+import dev.checkedraft.trace.TraceLocation;
+import java.util.EnumSet;
+import java.util.HashSet;
+import java.util.List;
+import java.util.Map;
+import java.util.Set;
+import java.util.function.Predicate;
+import org.checkerframework.checker.nullness.qual.Nullable;
+import tlc2.tool.TLCState;
+
+/**
+ * Keeps a guess about the start of a trace from accusing it. For a trace that starts mid-run, the replay guesses messages in
+ * flight, the terms in a short initial log, and the votes that a candidate has counted. It cannot try all values. So if no
+ * step matches an event, and a guess may be the reason, the trace is undecided and does not diverge.
+ *
+ * <p>A wrong guess may show only later:
+ *
+ * <ol>
+ *   <li>A follower handles a request from before the trace. Its event has neither the request nor the response.
+ *   <li>The replay guesses a heartbeat, but the request had entries, which the follower has acknowledged.
+ *   <li>The leader commits those entries, which no step explains.
+ * </ol>
+ *
+ * <p>After such a hidden guess, an event diverges only if the trace determines everything that its step depends on.
+ */
+final class StartDoubts {
+    private static final String IN_FLIGHT = "a message from before the trace began: report all fields of msg";
+    private static final String TERMS = "the terms in a short initial log: list its entries";
+    private static final String VOTES = "the initial role and votes of a candidate: give its role and votesGranted";
+
+    /** The fields on which a step can depend, apart from the counted votes, the acknowledgements and the disk. */
+    private static final List<String> STATE = List.of("currentTerm", "votedFor", "role", "commitIndex", "log");
+
+    /** The actions that depend on counted votes, on acknowledgements or on the disk, even if they commit nothing. */
+    private static final Set<TraceAction> COUNTS = EnumSet.of(
+            TraceAction.HANDLE_REQUEST_VOTE_RESPONSE,
+            TraceAction.LEAD,
+            TraceAction.CHANGE_VOTERS,
+            TraceAction.HANDLE_APPEND_ENTRIES_RESPONSE,
+            TraceAction.FLUSH,
+            TraceAction.RESTART);
+
+    private final EventTrial.Inputs inputs;
+    private final StartingRoles roles;
+    private final GuessedTerms terms;
+    private final Set<String> late;
+
+    /** Describes the first guess whose effects its event has not shown; null if there is none. */
+    private @Nullable String hidden;
+
+    /** The servers whose last event has not determined all fields of {@link #STATE}. */
+    private final Set<String> uncertain = new HashSet<>();
+
+    /** @param late the state fields whose reported values may be stale */
+    StartDoubts(EventTrial.Inputs inputs, StartingRoles roles, AssumedTerms terms, Set<String> late) {
+        this.late = late;
+        this.inputs = inputs;
+        this.roles = roles;
+        this.terms = new GuessedTerms(terms, inputs.spec().cluster());
+    }
+
+    /** Takes over the doubts of a replay that has diverged. */
+    void resume(StartDoubts diverged) {
+        hidden = diverged.hidden;
+        uncertain.addAll(diverged.uncertain);
+    }
+
+    /** Records an event that a step has explained from these states. */
+    void record(EventValues values, TraceLocation where, List<SpecState> before) {
+        if (inputs.messages().inFlight() == null) {
+            return; // The trace starts with empty servers.
+        }
+        if (hidden == null) {
+            String guess = hiddenGuess(values, before.getFirst().vars());
+            hidden = guess == null ? null : "at " + where + " about " + guess;
+        }
+        if (!STATE.stream().allMatch(field -> determines(values, field))) {
+            uncertain.add(values.event.node());
+        } else if (STATE.stream().allMatch(values.event.state()::containsKey)) {
+            uncertain.remove(values.event.node());
+        }
+    }
+
+    private @Nullable String hiddenGuess(EventValues values, TLCState before) {
+        if (mayMissMessage(values, before) && !showsEffectsOfRequest(values)) {
+            return IN_FLIGHT;
+        } else if (!terms.fieldsAtStake(values, before).stream().allMatch(field -> determines(values, field))) {
+            return TERMS;
+        }
+        return roles.mayHideRole(values, before) ? VOTES : null;
+    }
+
+    private boolean mayMissMessage(EventValues values, TLCState before) {
+        InFlightGuesses inFlight = inputs.messages().inFlight();
+        PackedMessage handled = values.handled;
+        return inFlight != null && handled != null && inFlight.mayMiss(before, values, handled);
+    }
+
+    private boolean showsEffectsOfRequest(EventValues values) {
+        PackedMessage handled = values.handled;
+        PackedMessage response = values.sent;
+        return handled != null
+                && handled.get(PackedMessage.FROM) != PackedMessage.UNKNOWN
+                && response != null
+                && response.get(PackedMessage.FLAG) != PackedMessage.UNKNOWN
+                && values.determinesSentMessages()
+                && STATE.stream().allMatch(field -> determines(values, field));
+    }
+
+    /** Whether an event determines a state field, or a field of the message that it sends such as {@code sent.success}. */
+    private boolean determines(EventValues values, String field) {
+        if (field.startsWith("sent.")) {
+            Map<String, Object> sent = values.reported().outgoingFields();
+            return sent != null && sent.containsKey(field.substring("sent.".length()));
+        }
+        return !late.contains(field) && inputs.agreement().determines(values, field);
+    }
+
+    /**
+     * Why an event that no step matches may be correct all the same; null if no guess can be the reason.
+     *
+     * @param isExplained whether a step from the frontier matches another version of the event
+     */
+    @Nullable
+    String about(EventValues values, List<SpecState> frontier, Predicate<EventValues> isExplained) {
+        if (inputs.messages().inFlight() == null) {
+            return null;
+        }
+        String guess = wrongGuess(values, frontier, isExplained);
+        return guess == null
+                ? null
+                : "no step was found for " + values.event.node() + " "
+                        + values.event.action().label() + ", perhaps because of a guess " + guess;
+    }
+
+    private @Nullable String wrongGuess(
+            EventValues values, List<SpecState> frontier, Predicate<EventValues> isExplained) {
+        SpecState first = frontier.getFirst();
+        if (mayMissMessage(values, first.vars())) {
+            return "about " + IN_FLIGHT;
+        }
+        boolean isSent = isSent(values, first);
+        List<String> fields = terms.fieldsAtStake(values, first.vars());
+        EventValues relaxed = values;
+        for (String field : fields) {
+            relaxed = relaxed.without(field, inputs.spec().cluster());
+        }
+        if (isSent ? !fields.isEmpty() && isExplained.test(relaxed) : terms.areInMessage(values, first.vars())) {
+            return "about " + TERMS;
+        }
+        return isSent && dependsOnlyOnReports(values, first.vars()) ? null : hidden;
+    }
+
+    /** Whether the event handles no message, or one that some event or initial state accounts for. */
+    private boolean isSent(EventValues values, SpecState state) {
+        PackedMessage handled = values.handled;
+        return handled == null || inputs.messages().exists(state, handled);
+    }
+
+    private boolean dependsOnlyOnReports(EventValues values, TLCState before) {
+        PackedMessage handled = values.handled;
+        return !uncertain.contains(values.event.node())
+                && (handled == null || handled.isDetermined())
+                && !values.event.action().isRead()
+                && !COUNTS.contains(values.event.action())
+                && values.reported().state().commitIndex() <= Variables.commitIndex(before, values.node);
+    }
+
+    /** Why a read that Reads.tla does not allow may be correct all the same; null if no guess can be the reason. */
+    @Nullable
+    String aboutRead() {
+        return hidden == null || uncertain.isEmpty()
+                ? null
+                : "this read may only look wrong because of a guess " + hidden;
+    }
+}
