@@ -132,11 +132,14 @@ class GuessesTest {
         assertEquals(1, piped.exit(), piped::toString);
         assertTrue(piped.out().startsWith("standard input:102: unsafe"), piped::toString);
 
-        String correct = trace.lines().limit(101).collect(Collectors.joining("\n", "", "\n"));
-        assertResult(3, "--frontier", validate(correct, "--frontier=50"));
+        // A deviation is nothing that the rules can see.
+        String deviating = trace.lines().limit(101).collect(Collectors.joining("\n", "", "\n"))
+                + "{\"event\":\"Restart\",\"node\":\"n1\",\"state\":{\"commitIndex\":99}}\n";
+        assertResult(3, "--frontier", validate(deviating, "--frontier=50"));
         assertEquals(
                 3,
-                CommandRun.withInput(correct, "validate", "--frontier=50", "-").exit());
+                CommandRun.withInput(deviating, "validate", "--frontier=50", "-")
+                        .exit());
     }
 
     @Test

@@ -4,25 +4,32 @@ import static dev.checkedraft.trace.ReportedMessage.UNKNOWN;
 
 import dev.checkedraft.replay.tlc.Entries;
 import dev.checkedraft.replay.tlc.EventValues;
-import dev.checkedraft.replay.tlc.TlcValues;
+import dev.checkedraft.replay.tlc.PackedMessage;
 import dev.checkedraft.replay.tlc.Variables;
 import dev.checkedraft.trace.ReportedMessage;
+import dev.checkedraft.trace.TraceMessage;
 import java.util.List;
+import java.util.stream.Stream;
 import tlc2.tool.TLCState;
 import tlc2.value.impl.LogValue;
 import tlc2.value.impl.Value;
 
 /** Tells {@link StartDoubts} which parts of an event depend on entry terms that {@link AssumedTerms} has only guessed. */
-record GuessedTerms(AssumedTerms terms, TlcValues cluster) {
+record GuessedTerms(AssumedTerms terms, MessageSources messages) {
     /** The fields of an event whose values would differ if a guessed term were wrong. */
-    List<String> fieldsAtStake(EventValues values, TLCState before) {
+    List<String> fieldsAtStake(EventValues values, SpecState state) {
         if (terms.areAllKnown()) {
             return List.of();
         }
+        TLCState before = state.vars();
         String node = values.event.node();
         int end = LogValue.length(Variables.log(before, values.node));
         return switch (values.event.action()) {
-            case HANDLE_APPEND_ENTRIES -> ofAppend(values, before);
+            case HANDLE_APPEND_ENTRIES ->
+                requests(values, state)
+                        .flatMap(msg -> ofAppend(node, msg, before).stream())
+                        .distinct()
+                        .toList();
             case HANDLE_REQUEST_VOTE ->
                 terms.hasGuess(before, node, end, end) ? List.of("votedFor", "sent.voteGranted") : List.of();
             case START_ELECTION -> terms.hasGuess(before, node, end, end) ? List.of("sent.lastLogTerm") : List.of();
@@ -31,10 +38,25 @@ record GuessedTerms(AssumedTerms terms, TlcValues cluster) {
         };
     }
 
+    /** The requests that an event may have handled, except stale ones. If they are many, only what the event says of them. */
+    private Stream<ReportedMessage> requests(EventValues values, SpecState state) {
+        PackedMessage pattern = values.handled;
+        List<PackedMessage> few =
+                pattern == null || pattern.isDetermined() ? null : messages.ifFew(values, state, pattern);
+        if (few == null) {
+            return Stream.of(values.reported().msg());
+        }
+        long term = Math.max(
+                Variables.term(state.vars(), values.node),
+                values.reported().state().currentTerm());
+        return few.stream()
+                .filter(request -> request.get(PackedMessage.TERM) >= term)
+                .map(request -> ReportedMessage.of(
+                        TraceMessage.APPEND_ENTRIES, messages.cluster().fields(request)));
+    }
+
     /** The previous entry decides whether a follower accepts a request, and the later ones whether it truncates its log. */
-    private List<String> ofAppend(EventValues values, TLCState before) {
-        ReportedMessage msg = values.reported().msg();
-        String node = values.event.node();
+    private List<String> ofAppend(String node, ReportedMessage msg, TLCState before) {
         int previous = (int) Math.max(0, msg.logIndex());
         int last = lastIndex(msg);
         int lastPrevious = msg.logIndex() == UNKNOWN ? last : previous;
@@ -52,7 +74,7 @@ record GuessedTerms(AssumedTerms terms, TlcValues cluster) {
     }
 
     private boolean isGuessedAtSender(ReportedMessage msg, TLCState before, int first, int last) {
-        List<String> senders = msg.from().isEmpty() ? cluster.servers() : List.of(msg.from());
+        List<String> senders = msg.from().isEmpty() ? messages.cluster().servers() : List.of(msg.from());
         return senders.stream().anyMatch(sender -> terms.hasGuess(before, sender, first, last));
     }
 

@@ -4,14 +4,17 @@ import dev.checkedraft.replay.messages.InFlightGuesses;
 import dev.checkedraft.replay.tlc.EventValues;
 import dev.checkedraft.replay.tlc.PackedMessage;
 import dev.checkedraft.replay.tlc.Variables;
+import dev.checkedraft.trace.ReportedMessage;
 import dev.checkedraft.trace.TraceAction;
 import dev.checkedraft.trace.TraceLocation;
+import dev.checkedraft.trace.TraceMessage;
 import java.util.EnumSet;
 import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
 import java.util.function.Predicate;
+import java.util.stream.Stream;
 import org.checkerframework.checker.nullness.qual.Nullable;
 import tlc2.tool.TLCState;
 
@@ -55,6 +58,9 @@ final class StartDoubts {
     /** Describes the first guess whose effects its event has not shown; null if there is none. */
     private @Nullable String hidden;
 
+    /** Whether an event may have rejected a request from before the trace, with an index that the replay has guessed. */
+    private boolean hasGuessedRejection;
+
     /** The servers whose last event has not determined all fields of {@link #STATE}. */
     private final Set<String> uncertain = new HashSet<>();
 
@@ -63,22 +69,28 @@ final class StartDoubts {
         this.late = late;
         this.inputs = inputs;
         this.roles = roles;
-        this.terms = new GuessedTerms(terms, inputs.spec().cluster());
+        this.terms = new GuessedTerms(terms, inputs.messages());
     }
 
     /** Takes over the doubts of a replay that has diverged. */
     void resume(StartDoubts diverged) {
         hidden = diverged.hidden;
+        hasGuessedRejection = diverged.hasGuessedRejection;
         uncertain.addAll(diverged.uncertain);
     }
 
     /** Records an event that a step has explained from these states. */
     void record(EventValues values, TraceLocation where, List<SpecState> before) {
-        if (inputs.messages().inFlight() == null) {
+        InFlightGuesses inFlight = inputs.messages().inFlight();
+        if (inFlight == null) {
             return; // The trace starts with empty servers.
         }
+        PackedMessage handled = values.handled;
+        hasGuessedRejection = hasGuessedRejection
+                || (handled != null
+                        && inFlight.mayRejectUnknownIndex(before.getFirst().vars(), values, handled));
         if (hidden == null) {
-            String guess = hiddenGuess(values, before.getFirst().vars());
+            String guess = hiddenGuess(values, before.getFirst());
             hidden = guess == null ? null : "at " + where + " about " + guess;
         }
         if (!STATE.stream().allMatch(field -> determines(values, field))) {
@@ -88,10 +100,11 @@ final class StartDoubts {
         }
     }
 
-    private @Nullable String hiddenGuess(EventValues values, TLCState before) {
+    private @Nullable String hiddenGuess(EventValues values, SpecState state) {
+        TLCState before = state.vars();
         if (mayMissMessage(values, before) && !showsEffectsOfRequest(values)) {
             return IN_FLIGHT;
-        } else if (!terms.fieldsAtStake(values, before).stream().allMatch(field -> determines(values, field))) {
+        } else if (!terms.fieldsAtStake(values, state).stream().allMatch(field -> determines(values, field))) {
             return TERMS;
         }
         return roles.mayHideRole(values, before) ? VOTES : null;
@@ -111,7 +124,10 @@ final class StartDoubts {
                 && response != null
                 && response.get(PackedMessage.FLAG) != PackedMessage.UNKNOWN
                 && values.determinesSentMessages()
-                && STATE.stream().allMatch(field -> determines(values, field));
+                && (values.event.action() == TraceAction.HANDLE_REQUEST_VOTE
+                                ? Stream.of("currentTerm")
+                                : STATE.stream())
+                        .allMatch(field -> determines(values, field));
     }
 
     /** Whether an event determines a state field, or a field of the message that it sends such as {@code sent.success}. */
@@ -147,7 +163,11 @@ final class StartDoubts {
             return "about " + IN_FLIGHT;
         }
         boolean isSent = isSent(values, first);
-        List<String> fields = terms.fieldsAtStake(values, first.vars());
+        ReportedMessage msg = values.reported().msg();
+        if (!isSent && hasGuessedRejection && msg.kind() == TraceMessage.APPEND_ENTRIES_RESPONSE && !msg.accepts()) {
+            return "about " + IN_FLIGHT;
+        }
+        List<String> fields = terms.fieldsAtStake(values, first);
         EventValues relaxed = values;
         for (String field : fields) {
             relaxed = relaxed.without(field, inputs.spec().cluster());

@@ -19,7 +19,7 @@ public final class WorkBudget {
     static final int RARE_STEPS = 100;
 
     /** The full budget, unless {@code --frontier} is raised. */
-    private static final long FULL = 12_000_000;
+    private static final long FULL = 15_000_000;
 
     /** The refill for one event and server. It is a few times what the witness search needs on average. */
     private static final long REFILL = 500;

@@ -16,6 +16,7 @@ import dev.checkedraft.replay.tlc.Variables;
 import dev.checkedraft.trace.ReportedMessage;
 import dev.checkedraft.trace.ReportedState;
 import dev.checkedraft.trace.TraceHeader;
+import dev.checkedraft.trace.TraceMessage;
 import java.util.ArrayList;
 import java.util.LinkedHashSet;
 import java.util.List;
@@ -37,6 +38,9 @@ import tlc2.value.impl.Value;
 public final class InFlightGuesses {
     /** The number of terms, and of acknowledged indexes, to try for one sender. */
     private static final int MAX_VALUES = 8;
+
+    /** Up to this many requests of one leader are all tried. */
+    private static final int MAX_SLICES = 128;
 
     /** Only an event that gives the number of entries is tried with a longer request. */
     private static final int MAX_ENTRIES = 1_000;
@@ -74,13 +78,85 @@ public final class InFlightGuesses {
         return List.copyOf(guesses);
     }
 
-    /** Whether an event may have handled a message from before the trace that is not among the guesses. */
+    /** Whether an event may have handled a message from before the trace, to an effect that none of the guesses has. */
     public boolean mayMiss(TLCState vars, EventValues values, PackedMessage pattern) {
         return !pattern.isDetermined()
                 && origins(vars, values, pattern).stream()
-                        .anyMatch(origin -> (!origin.isDetermined() && !isSentAnyway(origin))
-                                || (pattern.get(TERM) == UNKNOWN
-                                        && origin.get(TERM) > Variables.term(vars, values.node) + MAX_VALUES));
+                        .anyMatch(origin ->
+                                lacksTerms(vars, values, pattern, origin) || lacksIndexes(vars, values, origin));
+    }
+
+    /** Whether an event may have rejected a request from before the trace. Its response names the request's index, which is unknown. */
+    public boolean mayRejectUnknownIndex(TLCState vars, EventValues values, PackedMessage pattern) {
+        return pattern.kind == PackedMessage.Kind.APPEND_ENTRIES
+                && pattern.get(LOG_INDEX) == UNKNOWN
+                && !values.determinesSentMessages()
+                && !origins(vars, values, pattern).isEmpty();
+    }
+
+    private static boolean lacksTerms(TLCState vars, EventValues values, PackedMessage pattern, PackedMessage origin) {
+        return pattern.get(TERM) == UNKNOWN
+                && values.reported().state().currentTerm() == ReportedMessage.UNKNOWN
+                && origin.get(TERM) > Variables.term(vars, values.node) + MAX_VALUES;
+    }
+
+    private boolean lacksIndexes(TLCState vars, EventValues values, PackedMessage origin) {
+        if (origin.isDetermined() || origin.kind.message == TraceMessage.REQUEST_VOTE_RESPONSE) {
+            return false;
+        }
+        ReportedState state = values.reported().state();
+        int commit = Variables.commitIndex(vars, values.node);
+        if (origin.isResponse()) {
+            // Only the leader of its term counts an acknowledgement, even after stepping down.
+            if (origin.get(FLAG) == 0 || origin.get(TERM) > Variables.term(initial.get(), values.node)) {
+                return false;
+            }
+            return Variables.leads(vars, values.node)
+                    ? origin.get(TERM) == Variables.term(vars, values.node)
+                            && sharedWithSender(initial.get(), values, origin) > commit + MAX_VALUES
+                    : state.commitIndex() > commit;
+        }
+        // A stale request changes nothing, unless the event is a late response to it.
+        boolean isStale = origin.get(TERM) < Math.max(Variables.term(vars, values.node), state.currentTerm());
+        if (isStale && values.reported().sent().term() != origin.get(TERM)) {
+            return false;
+        }
+        boolean isOfKnownLog = origin.kind == PackedMessage.Kind.APPEND_ENTRIES && leadsAtStart(origin);
+        return !isOfKnownLog || !(isSentAnyway(origin) || hasFewSlices(origin) || endsBeyondSendersLog(values, origin));
+    }
+
+    private boolean endsBeyondSendersLog(EventValues values, PackedMessage request) {
+        long end = Math.max(0, request.get(LOG_INDEX)) + (long) Math.max(0, request.entryCount());
+        return Math.max(end, values.reported().sent().acknowledged()) > LogValue.length(sendersLog(request));
+    }
+
+    /** Whether to try every request that a server which led at the start can have sent. */
+    private boolean hasFewSlices(PackedMessage origin) {
+        double indexes = 1.0 + LogValue.length(sendersLog(origin));
+        double slices = (origin.get(LOG_INDEX) == UNKNOWN ? indexes : 1)
+                * (origin.entryCount() == UNKNOWN ? indexes : 1)
+                * (origin.get(LEADER_COMMIT) == UNKNOWN ? 1 + sendersCommit(origin) : 1);
+        return slices <= MAX_SLICES;
+    }
+
+    private int sendersCommit(PackedMessage origin) {
+        return Variables.commitIndex(initial.get(), cluster.name(origin.get(FROM)));
+    }
+
+    private Stream<PackedMessage> allSlices(PackedMessage origin) {
+        int top = LogValue.length(sendersLog(origin));
+        return values(origin.get(LOG_INDEX), top)
+                .map(previous -> origin.orElse(LOG_INDEX, previous))
+                .flatMap(placed -> placed.entryCount() != UNKNOWN
+                        ? Stream.of(placed)
+                        : values(UNKNOWN, top - placed.get(LOG_INDEX)).map(placed::withEntryCount))
+                .flatMap(slice -> values(slice.get(LEADER_COMMIT), sendersCommit(origin))
+                        .map(commit -> slice.orElse(LEADER_COMMIT, commit)));
+    }
+
+    /** A field's known value, or else all from {@code most} down to 0. */
+    private static Stream<Integer> values(int known, int most) {
+        return known == UNKNOWN ? Stream.iterate(most, value -> value >= 0, value -> value - 1) : Stream.of(known);
     }
 
     /** Whether {@link UnloggedSends} finds every such request, since its sender still led that term at the start. */
@@ -185,6 +261,9 @@ public final class InFlightGuesses {
         boolean isStale = term < Variables.term(vars, values.node);
         if (!showsLeader && !isStale) {
             return Stream.empty();
+        }
+        if (leadsAtStart(origin) && !isStale && hasFewSlices(origin)) {
+            return allSlices(origin);
         }
         int top = lastIndexUpTo(origin, term);
         int shared = Math.min(top, sharedWithSender(vars, values, origin));
