@@ -15,6 +15,7 @@ import java.util.stream.Collectors;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.ValueSource;
 
 /** Checks that a guess accuses no trace, and that a limit or a guess hides no finding that the lines prove. */
@@ -49,9 +50,45 @@ class GuessesTest {
     }
 
     @ParameterizedTest
-    @ValueSource(strings = {"mid-run", "short-log-of-one-entry", "short-log-received", "mixed-styles"})
+    @ValueSource(
+            strings = {
+                "mid-run",
+                "short-log-of-one-entry",
+                "short-log-received",
+                "mixed-styles",
+                "lower-initial-match",
+                "leader-flushes-first"
+            })
     void acceptsCorrectTrace(String name) throws IOException {
         assertResult(0, "accepted", validate(text(name)));
+    }
+
+    @ParameterizedTest
+    @CsvSource({
+        "unacknowledged-entry-lost, give its matchIndex",
+        "acknowledged-guessed-terms, list its entries",
+        "sent-guessed-term, list its entries",
+        "some-earlier-votes, give its role and votesGranted",
+        "guessed-entries-in-flight, report all fields of msg"
+    })
+    void correctTraceThatContradictsAGuessIsUndecided(String name, String advice) throws IOException {
+        assertResult(3, advice, validate(text(name)));
+    }
+
+    @Test
+    void strictCommitBelowGuessedMatchIsUndecided() throws IOException {
+        assertResult(3, "give its matchIndex", validate(text("strict-commit-below-guess"), "--strict"));
+    }
+
+    @ParameterizedTest
+    @CsvSource({
+        "vote-before-its-request, 1",
+        "unsent-commit-index, 1",
+        "stale-read-before-early-commit, 1",
+        "two-terms-for-one-entry, 3"
+    })
+    void guessLetsNoWrongTracePass(String name, int exit) throws IOException {
+        assertEquals(exit, validate(text(name)).exit());
     }
 
     @Test
@@ -153,9 +190,10 @@ class GuessesTest {
                         .exit());
     }
 
-    @Test
-    void linesOutOfOrderProveNoStaleRead() throws IOException {
-        Result result = validate(text("skewed-lease-read"));
+    @ParameterizedTest
+    @ValueSource(strings = {"skewed-lease-read", "skewed-lease-read-mid-run"})
+    void linesOutOfOrderProveNoStaleRead(String name) throws IOException {
+        Result result = validate(text(name));
         assertResult(1, "unless lines are out of order", result);
         assertFalse(result.isUnsafe(), result::toString);
     }

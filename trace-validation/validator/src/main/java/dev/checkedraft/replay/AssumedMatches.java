@@ -8,6 +8,7 @@ import dev.checkedraft.replay.tlc.PackedMessage;
 import dev.checkedraft.replay.tlc.SpecEvaluator;
 import dev.checkedraft.replay.tlc.Variables;
 import dev.checkedraft.trace.StateField;
+import dev.checkedraft.trace.TraceHeader;
 import java.util.HashMap;
 import java.util.HashSet;
 import java.util.List;
@@ -22,16 +23,22 @@ import java.util.Set;
 final class AssumedMatches implements Assumption {
     private final SpecEvaluator spec;
     private final Agreement agreement;
+    /** Whether the trace header lists {@code matchIndex} as late: an event may report its previous value. */
     private final boolean isLate;
 
     /** For each leader, the servers whose {@code matchIndex} is only assumed. */
     private Map<String, Set<String>> assumed = new HashMap<>();
 
-    /** @param isLate whether the trace header lists {@code matchIndex} as late: an event may report its previous value */
-    AssumedMatches(SpecEvaluator spec, Agreement agreement, boolean isLate) {
+    AssumedMatches(SpecEvaluator spec, Agreement agreement, TraceHeader header) {
         this.spec = spec;
         this.agreement = agreement;
-        this.isLate = isLate;
+        isLate = header.late().contains("matchIndex");
+        for (String leader : header.initial().keySet()) {
+            List<String> followers = GuessedMatches.followersOf(header, leader);
+            if (!followers.isEmpty()) {
+                assumed.put(leader, new HashSet<>(followers));
+            }
+        }
     }
 
     @Override

@@ -6,9 +6,14 @@ import dev.checkedraft.replay.tlc.Entries;
 import dev.checkedraft.replay.tlc.EventValues;
 import dev.checkedraft.replay.tlc.PackedMessage;
 import dev.checkedraft.replay.tlc.Variables;
+import dev.checkedraft.trace.LogSize;
 import dev.checkedraft.trace.ReportedMessage;
+import dev.checkedraft.trace.TraceAction;
 import dev.checkedraft.trace.TraceMessage;
+import java.util.HashMap;
 import java.util.List;
+import java.util.Map;
+import java.util.Set;
 import java.util.stream.Stream;
 import tlc2.tool.TLCState;
 import tlc2.value.impl.LogValue;
@@ -88,14 +93,56 @@ record GuessedTerms(AssumedTerms terms, MessageSources messages) {
         return Variables.leads(before, values.node)
                 && index > Variables.commitIndex(before, values.node)
                 && index <= lastOld
-                && terms.mayHaveTerm(values.event.node(), index, term);
+                && terms.mayHaveTerm(values.event.node(), index, term)
+                && mayBeAcknowledged(values, before, index);
     }
 
-    /** Whether the request that an event handles names an entry whose term is guessed in its sender's log. */
-    boolean areInMessage(EventValues values, TLCState before) {
+    private boolean mayBeAcknowledged(EventValues values, TLCState before, int index) {
+        ReportedMessage msg = values.reported().msg();
+        List<Value> servers = messages.cluster().names();
+        return servers.size() <= 2
+                || (values.event.action() == TraceAction.HANDLE_APPEND_ENTRIES_RESPONSE
+                        && !msg.refuses()
+                        && (msg.matchIndex() == UNKNOWN || msg.matchIndex() >= index))
+                || servers.stream().anyMatch(server -> Variables.matchIndex(before, values.node, server) >= index);
+    }
+
+    /** An event without the terms in its request, if one of them is only guessed in the sender's log; otherwise the event itself. */
+    EventValues withoutGuessedTerms(EventValues values, TLCState before) {
+        Map<String, Object> fields = values.event.msg();
+        if (fields == null || !areInRequest(values, before)) {
+            return values;
+        }
+        Map<String, Object> rest = new HashMap<>(fields);
+        rest.keySet().removeAll(Set.of("prevLogTerm", "lastLogTerm"));
+        rest.computeIfPresent(
+                "entries",
+                (_, entries) -> new LogSize(
+                        entries instanceof LogSize size ? size.length() : ((List<?>) entries).size(), LogSize.UNKNOWN));
+        return new EventValues(values.reported().with(rest, values.event.state()), messages.cluster());
+    }
+
+    /** Whether an acknowledgement from before the trace covers entries that two initial logs are only guessed not to share. */
+    boolean areAcknowledged(EventValues values) {
+        ReportedMessage msg = values.reported().msg();
+        if (msg.acknowledged() <= 0 || msg.from().isEmpty()) {
+            return false;
+        }
+        TLCState initial = terms.initial();
+        int index = (int) msg.acknowledged();
+        List<String> both = List.of(msg.from(), values.event.node());
+        return both.stream()
+                        .map(messages.cluster()::name)
+                        .allMatch(server -> index <= LogValue.length(Variables.log(initial, server))
+                                && msg.term() <= Variables.term(initial, server))
+                && both.stream().anyMatch(server -> terms.hasGuess(initial, server, index, index));
+    }
+
+    private boolean areInRequest(EventValues values, TLCState before) {
         ReportedMessage msg = values.reported().msg();
         int first = (int) Math.max(0, msg.logIndex());
         return switch (values.event.action()) {
+            case SEND_APPEND_ENTRIES -> terms.hasGuess(before, values.event.node(), first, lastIndex(msg));
             case HANDLE_APPEND_ENTRIES -> isGuessedAtSender(msg, before, first, lastIndex(msg));
             case HANDLE_REQUEST_VOTE -> isGuessedAtSender(msg, before, first, first);
             default -> false;

@@ -68,8 +68,7 @@ final class ReplayParts {
         TlcValues cluster = spec.cluster();
         Agreement agreement = new Agreement(cluster, header.observes());
         Ambiguity ambiguity = new Ambiguity(agreement, cluster.servers().size(), header.late());
-        AssumedMatches matches =
-                new AssumedMatches(spec, agreement, header.late().contains("matchIndex"));
+        AssumedMatches matches = new AssumedMatches(spec, agreement, header);
         assumptions = new Assumptions(history.roles, matches, history.terms, options.strict());
         evidence = new EvidenceCount(spec.branches(), header.observes());
         untried = new Untried(ambiguity, options.strict(), likely == Replay.ALL);
@@ -79,7 +78,9 @@ final class ReplayParts {
                 history.messages,
                 new UnloggedSends(spec, header.omits(), !options.strict()),
                 before,
-                before == null ? null : new InFlightGuesses(header, cluster, before, history.terms::initial),
+                before == null
+                        ? null
+                        : new InFlightGuesses(header, cluster, before, history.terms::initial, likely == Replay.ALL),
                 history.terms,
                 untried,
                 history.budget);
@@ -95,7 +96,7 @@ final class ReplayParts {
                 untried,
                 evidence.visits(),
                 history.budget);
-        StartDoubts doubts = new StartDoubts(inputs, history.roles, history.terms, header.late());
+        StartDoubts doubts = new StartDoubts(inputs, history.roles, history.terms, header);
         steps = new StepFinder(inputs, header.observes(), assumptions, doubts, evidence);
         safety = new SafetyChecks(spec, options, edited);
         Divergences divergences = new Divergences(header.observes(), inputs, history.roles, steps, evidence);

@@ -6,6 +6,7 @@ import dev.checkedraft.replay.tlc.PackedMessage;
 import dev.checkedraft.replay.tlc.Variables;
 import dev.checkedraft.trace.ReportedMessage;
 import dev.checkedraft.trace.TraceAction;
+import dev.checkedraft.trace.TraceHeader;
 import dev.checkedraft.trace.TraceLocation;
 import dev.checkedraft.trace.TraceMessage;
 import java.util.EnumSet;
@@ -20,7 +21,7 @@ import tlc2.tool.TLCState;
 
 /**
  * Keeps a guess about the start of a trace from accusing it. For a trace that starts mid-run, the replay guesses messages in
- * flight, the terms in a short initial log, and the votes that a candidate has counted. It cannot try all values. So if no
+ * flight, the terms in a short initial log, and the acknowledgements and votes that a server has counted. It cannot try all values. So if no
  * step matches an event, and a guess may be the reason, the trace is undecided and does not diverge.
  *
  * <p>A wrong guess may show only later:
@@ -37,6 +38,7 @@ final class StartDoubts {
     private static final String IN_FLIGHT = "a message from before the trace began: report all fields of msg";
     private static final String TERMS = "the terms in a short initial log: list its entries";
     private static final String VOTES = "the initial role and votes of a candidate: give its role and votesGranted";
+    private static final String MATCHES = "what the initial leader's followers had acknowledged: give its matchIndex";
 
     /** The fields on which a step can depend, apart from the counted votes, the acknowledgements and the disk. */
     private static final List<String> STATE = List.of("currentTerm", "votedFor", "role", "commitIndex", "log");
@@ -53,6 +55,9 @@ final class StartDoubts {
     private final EventTrial.Inputs inputs;
     private final StartingRoles roles;
     private final GuessedTerms terms;
+    private final GuessedMatches matches;
+
+    /** The state fields whose reported values may be stale. */
     private final Set<String> late;
 
     /** Describes the first guess whose effects its event has not shown; null if there is none. */
@@ -61,12 +66,15 @@ final class StartDoubts {
     /** Whether an event may have rejected a request from before the trace, with an index that the replay has guessed. */
     private boolean hasGuessedRejection;
 
+    /** Whether a log may have entries with guessed terms from a request in flight. Its length and last term do not settle them. */
+    private boolean hasInventedTerms;
+
     /** The servers whose last event has not determined all fields of {@link #STATE}. */
     private final Set<String> uncertain = new HashSet<>();
 
-    /** @param late the state fields whose reported values may be stale */
-    StartDoubts(EventTrial.Inputs inputs, StartingRoles roles, AssumedTerms terms, Set<String> late) {
-        this.late = late;
+    StartDoubts(EventTrial.Inputs inputs, StartingRoles roles, AssumedTerms terms, TraceHeader header) {
+        late = header.late();
+        matches = new GuessedMatches(header, inputs.options().strict());
         this.inputs = inputs;
         this.roles = roles;
         this.terms = new GuessedTerms(terms, inputs.messages());
@@ -75,6 +83,7 @@ final class StartDoubts {
     /** Takes over the doubts of a replay that has diverged. */
     void resume(StartDoubts diverged) {
         hidden = diverged.hidden;
+        hasInventedTerms = diverged.hasInventedTerms;
         hasGuessedRejection = diverged.hasGuessedRejection;
         uncertain.addAll(diverged.uncertain);
     }
@@ -89,13 +98,19 @@ final class StartDoubts {
         hasGuessedRejection = hasGuessedRejection
                 || (handled != null
                         && inFlight.mayRejectUnknownIndex(before.getFirst().vars(), values, handled));
+        matches.record(values);
+        boolean inventsTerms = handled != null
+                && inFlight.inventsTerms(handled)
+                && !values.reported().sent().refuses()
+                && !inputs.messages().isSentInTrace(before.getFirst(), handled);
+        hasInventedTerms |= inventsTerms;
         if (hidden == null) {
-            String guess = hiddenGuess(values, before.getFirst());
+            String guess = inventsTerms ? IN_FLIGHT : hiddenGuess(values, before.getFirst());
             hidden = guess == null ? null : "at " + where + " about " + guess;
         }
-        if (!STATE.stream().allMatch(field -> determines(values, field))) {
+        if (inventsTerms || !STATE.stream().allMatch(field -> determines(values, field))) {
             uncertain.add(values.event.node());
-        } else if (STATE.stream().allMatch(values.event.state()::containsKey)) {
+        } else if (STATE.stream().allMatch(values.event.state()::containsKey) && !hasInventedTerms) {
             uncertain.remove(values.event.node());
         }
     }
@@ -167,21 +182,37 @@ final class StartDoubts {
         if (!isSent && hasGuessedRejection && msg.kind() == TraceMessage.APPEND_ENTRIES_RESPONSE && !msg.accepts()) {
             return "about " + IN_FLIGHT;
         }
-        List<String> fields = terms.fieldsAtStake(values, first);
-        EventValues relaxed = values;
-        for (String field : fields) {
-            relaxed = relaxed.without(field, inputs.spec().cluster());
-        }
-        if (isSent ? !fields.isEmpty() && isExplained.test(relaxed) : terms.areInMessage(values, first.vars())) {
+        EventValues withoutTerms =
+                without(terms.withoutGuessedTerms(values, first.vars()), terms.fieldsAtStake(values, first));
+        if ((!isSent && terms.areAcknowledged(values)) || explains(withoutTerms, values, isExplained)) {
             return "about " + TERMS;
+        } else if (explains(without(values, matches.fieldsAtStake(values, first.vars())), values, isExplained)) {
+            return "about " + MATCHES;
+        } else if (explains(without(values, roles.fieldsAtStake(values, first.vars())), values, isExplained)) {
+            return "about " + VOTES;
         }
         return isSent && dependsOnlyOnReports(values, first.vars()) ? null : hidden;
+    }
+
+    private EventValues without(EventValues values, List<String> fields) {
+        EventValues rest = values;
+        for (String field : fields) {
+            rest = rest.without(field, inputs.spec().cluster());
+        }
+        return rest;
+    }
+
+    /** Whether a step matches a part of an event, of which no step matches the whole. */
+    private static boolean explains(EventValues part, EventValues whole, Predicate<EventValues> isExplained) {
+        return !part.event.equals(whole.event) && isExplained.test(part);
     }
 
     /** Whether the event handles no message, or one that some event or initial state accounts for. */
     private boolean isSent(EventValues values, SpecState state) {
         PackedMessage handled = values.handled;
-        return handled == null || inputs.messages().exists(state, handled);
+        return handled == null
+                || inputs.messages().isSentInTrace(state, handled)
+                || inputs.messages().inFlightAtStart(handled) != null;
     }
 
     private boolean dependsOnlyOnReports(EventValues values, TLCState before) {

@@ -110,6 +110,11 @@ final class StartingRoles implements Assumption {
                 && Variables.term(vars, values.node) == initial.currentTerm();
     }
 
+    /** The fields of an event whose values depend on the votes that its server has counted before the trace. */
+    List<String> fieldsAtStake(EventValues values, TLCState before) {
+        return hasUnknownVotes(values, before) ? List.of("votesGranted", "votesRefused") : List.of();
+    }
+
     /** Whether an event leaves its server's role to a guess: the server may have won by votes from before the trace, or never campaigned. */
     boolean mayHideRole(EventValues values, TLCState before) {
         boolean isGuessed = unknown.contains(values.event.node())
@@ -124,20 +129,25 @@ final class StartingRoles implements Assumption {
     public void record(EventValues values, List<SpecState> before, List<SpecState> after) {
         if (!unknown.isEmpty()) {
             silent.remove(values.event.node());
-            if (showsRole(values, Variables.term(after.get(0).vars(), values.node))) {
+            if (showsRole(
+                    values,
+                    Variables.term(before.getFirst().vars(), values.node),
+                    Variables.term(after.get(0).vars(), values.node))) {
                 unknown.remove(values.event.node());
             }
         }
     }
 
-    /** Whether an event shows its server's role. Rejecting a vote request or a stale message does not: every role does that. */
-    private static boolean showsRole(EventValues values, int currentTerm) {
+    /** Whether an event shows its server's role. Flushing, or rejecting a vote request or a stale message, does not: every role does that. */
+    private static boolean showsRole(EventValues values, int termBefore, int currentTerm) {
         ReportedEvent event = values.reported();
         boolean refusesVote = values.event.action().is(Action.HANDLE_REQUEST_VOTE)
                 && event.sent().refuses();
         long term = values.handled == null ? UNKNOWN : event.msg().term();
         boolean isStale = term != UNKNOWN && term < currentTerm;
-        return event.reports(StateField.ROLE) || !(refusesVote || isStale);
+        boolean fitsAnyRole = values.event.action() == TraceAction.FLUSH
+                || (values.event.action() == TraceAction.IGNORE && event.state().currentTerm() <= termBefore);
+        return event.reports(StateField.ROLE) || !(refusesVote || isStale || fitsAnyRole);
     }
 
     @Override

@@ -175,6 +175,7 @@ final class MergeSearch {
     private boolean mayExplainOtherwise() {
         Untried untried = attempt.replay().untried();
         return untried.hasChoices()
+                || untried.mayResolveDoubt()
                 || (untried.isCommitOpen() && queues.read() > readAtRestart && replayedAgain < MAX_REPLAYED_AGAIN);
     }
 

@@ -13,6 +13,7 @@ import dev.checkedraft.replay.tlc.EventValues;
 import dev.checkedraft.replay.tlc.PackedMessage;
 import dev.checkedraft.replay.tlc.TlcValues;
 import dev.checkedraft.replay.tlc.Variables;
+import dev.checkedraft.trace.LogSize;
 import dev.checkedraft.trace.ReportedMessage;
 import dev.checkedraft.trace.ReportedState;
 import dev.checkedraft.trace.TraceHeader;
@@ -45,16 +46,31 @@ public final class InFlightGuesses {
     /** Only an event that gives the number of entries is tried with a longer request. */
     private static final int MAX_ENTRIES = 1_000;
 
+    /** Limits the number of guesses for such an event. */
+    private static final int MAX_TOTAL_ENTRIES = 100_000;
+
     private final TraceHeader header;
     private final TlcValues cluster;
     private final MessagesBefore before;
     private final Supplier<TLCState> initial;
+    private final boolean triesAll;
 
     /** The highest commit index in the initial states. */
     private final int committed;
 
-    /** @param initial the state at the start of the trace, as far as it is known */
-    public InFlightGuesses(TraceHeader header, TlcValues cluster, MessagesBefore before, Supplier<TLCState> initial) {
+    /**
+     * Creates the guesses for one replay.
+     *
+     * @param initial the state at the start of the trace, as far as it is known
+     * @param triesAll whether to list all requests of an initial leader if they are few, and not only the likeliest
+     */
+    public InFlightGuesses(
+            TraceHeader header,
+            TlcValues cluster,
+            MessagesBefore before,
+            Supplier<TLCState> initial,
+            boolean triesAll) {
+        this.triesAll = triesAll;
         this.header = header;
         this.cluster = cluster;
         this.before = before;
@@ -72,10 +88,26 @@ public final class InFlightGuesses {
         if (!pattern.isDetermined()) {
             origins(vars, values, pattern).stream()
                     .flatMap(origin -> withIndexes(vars, values, origin))
+                    .limit(Math.max(1, MAX_TOTAL_ENTRIES / Math.max(1, pattern.entryCount())))
                     .flatMap(guess -> Stream.ofNullable(before.matching(guess)))
                     .forEach(guesses::add);
         }
         return List.copyOf(guesses);
+    }
+
+    /** Whether an event that reports its message in part may have handled any message from before the trace. */
+    public boolean mayApply(TLCState vars, EventValues values, PackedMessage pattern) {
+        return !origins(vars, values, pattern).isEmpty();
+    }
+
+    /** Whether a request from before the trace has entries whose terms neither the event nor its sender's log shows. */
+    public boolean inventsTerms(PackedMessage pattern) {
+        LogSize size = pattern.size();
+        return size != null
+                && size.length() > (size.lastTerm() == LogSize.UNKNOWN ? 0 : 1)
+                && pattern.isDetermined()
+                && !leadsAtStart(pattern)
+                && before.mayHaveSent(pattern);
     }
 
     /** Whether an event may have handled a message from before the trace, to an effect that none of the guesses has. */
@@ -91,7 +123,7 @@ public final class InFlightGuesses {
         return pattern.kind == PackedMessage.Kind.APPEND_ENTRIES
                 && pattern.get(LOG_INDEX) == UNKNOWN
                 && !values.determinesSentMessages()
-                && !origins(vars, values, pattern).isEmpty();
+                && mayApply(vars, values, pattern);
     }
 
     private static boolean lacksTerms(TLCState vars, EventValues values, PackedMessage pattern, PackedMessage origin) {
@@ -136,7 +168,7 @@ public final class InFlightGuesses {
         double slices = (origin.get(LOG_INDEX) == UNKNOWN ? indexes : 1)
                 * (origin.entryCount() == UNKNOWN ? indexes : 1)
                 * (origin.get(LEADER_COMMIT) == UNKNOWN ? 1 + sendersCommit(origin) : 1);
-        return slices <= MAX_SLICES;
+        return triesAll && slices <= MAX_SLICES;
     }
 
     private int sendersCommit(PackedMessage origin) {
@@ -183,11 +215,18 @@ public final class InFlightGuesses {
                                 ? Stream.of(origin.orElse(FLAG, 1), origin.orElse(FLAG, 0))
                                         .distinct()
                                 : Stream.of(origin))
-                        .filter(before::mayHaveSent)
+                        .filter(origin -> before.mayHaveSent(origin) && mayHaveBeenAsked(values, origin))
                         .forEach(origins::add);
             }
         }
         return origins;
+    }
+
+    /** A vote or an acknowledgement answers a request of its own term, which the receiver must have reached by then. */
+    private boolean mayHaveBeenAsked(EventValues values, PackedMessage origin) {
+        return !origin.isResponse()
+                || origin.get(FLAG) == 0
+                || origin.get(TERM) <= Variables.term(initial.get(), values.node);
     }
 
     /** The sender's terms from the receiver's on, and two earlier ones, since it may not have campaigned in its last. */
@@ -259,7 +298,7 @@ public final class InFlightGuesses {
         int term = origin.get(TERM);
         boolean showsLeader = leadsAtStart(origin) || Entries.lastTerm(sendersLog(origin)) >= term;
         boolean isStale = term < Variables.term(vars, values.node);
-        if (!showsLeader && !isStale) {
+        if ((!showsLeader && !isStale) || (leadsAtStart(origin) && endsBeyondSendersLog(values, origin))) {
             return Stream.empty();
         }
         if (leadsAtStart(origin) && !isStale && hasFewSlices(origin)) {

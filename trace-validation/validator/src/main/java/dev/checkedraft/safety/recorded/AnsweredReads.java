@@ -9,6 +9,8 @@ import dev.checkedraft.safety.rules.Position;
 import dev.checkedraft.safety.rules.Rule;
 import dev.checkedraft.safety.rules.UncheckedReasons;
 import dev.checkedraft.trace.Quorums;
+import dev.checkedraft.trace.ReportedEvent;
+import dev.checkedraft.trace.ReportedMessage;
 import dev.checkedraft.trace.ReportedState;
 import dev.checkedraft.trace.StateField;
 import dev.checkedraft.trace.TraceAction;
@@ -121,13 +123,20 @@ final class AnsweredReads {
                     && isOrdered
                     && areCommitsPrompt
                     && !now.mayLackCommits
-                    && commits.committed() > possiblyCommitted) {
+                    && !exceedsRequest(event)) {
                 earlyCommit = source.where();
             }
         }
         if (event.action() == TraceAction.RESTART) {
             own.clear();
         }
+    }
+
+    /** Whether a follower commits more than its request allows, which no order of the lines explains. */
+    private static boolean exceedsRequest(TraceEvent event) {
+        ReportedEvent reported = new ReportedEvent(event);
+        long allowed = reported.msg().leaderCommit();
+        return allowed != ReportedMessage.UNKNOWN && reported.state().commitIndex() > allowed;
     }
 
     /**
