@@ -57,7 +57,8 @@ class GuessesTest {
                 "short-log-received",
                 "mixed-styles",
                 "lower-initial-match",
-                "leader-flushes-first"
+                "leader-flushes-first",
+                "heartbeat-without-sent"
             })
     void acceptsCorrectTrace(String name) throws IOException {
         assertResult(0, "accepted", validate(text(name)));
@@ -69,6 +70,7 @@ class GuessesTest {
         "acknowledged-guessed-terms, list its entries",
         "sent-guessed-term, list its entries",
         "some-earlier-votes, give its role and votesGranted",
+        "late-response-of-earlier-term, start the trace earlier",
         "guessed-entries-in-flight, report all fields of msg"
     })
     void correctTraceThatContradictsAGuessIsUndecided(String name, String advice) throws IOException {

@@ -4,7 +4,9 @@ import dev.checkedraft.replay.messages.InFlightGuesses;
 import dev.checkedraft.replay.tlc.EventValues;
 import dev.checkedraft.replay.tlc.PackedMessage;
 import dev.checkedraft.replay.tlc.Variables;
+import dev.checkedraft.trace.ReportedEvent;
 import dev.checkedraft.trace.ReportedMessage;
+import dev.checkedraft.trace.ReportedState;
 import dev.checkedraft.trace.TraceAction;
 import dev.checkedraft.trace.TraceHeader;
 import dev.checkedraft.trace.TraceLocation;
@@ -39,6 +41,8 @@ final class StartDoubts {
     private static final String TERMS = "the terms in a short initial log: list its entries";
     private static final String VOTES = "the initial role and votes of a candidate: give its role and votesGranted";
     private static final String MATCHES = "what the initial leader's followers had acknowledged: give its matchIndex";
+    private static final String EARLIER =
+            "the state in which the server produced this late message: start the trace earlier";
 
     /** The fields on which a step can depend, apart from the counted votes, the acknowledgements and the disk. */
     private static final List<String> STATE = List.of("currentTerm", "votedFor", "role", "commitIndex", "log");
@@ -57,8 +61,7 @@ final class StartDoubts {
     private final GuessedTerms terms;
     private final GuessedMatches matches;
 
-    /** The state fields whose reported values may be stale. */
-    private final Set<String> late;
+    private final TraceHeader header;
 
     /** Describes the first guess whose effects its event has not shown; null if there is none. */
     private @Nullable String hidden;
@@ -73,7 +76,7 @@ final class StartDoubts {
     private final Set<String> uncertain = new HashSet<>();
 
     StartDoubts(EventTrial.Inputs inputs, StartingRoles roles, AssumedTerms terms, TraceHeader header) {
-        late = header.late();
+        this.header = header;
         matches = new GuessedMatches(header, inputs.options().strict());
         this.inputs = inputs;
         this.roles = roles;
@@ -151,7 +154,7 @@ final class StartDoubts {
             Map<String, Object> sent = values.reported().outgoingFields();
             return sent != null && sent.containsKey(field.substring("sent.".length()));
         }
-        return !late.contains(field) && inputs.agreement().determines(values, field);
+        return !header.late().contains(field) && inputs.agreement().determines(values, field);
     }
 
     /**
@@ -178,6 +181,9 @@ final class StartDoubts {
             return "about " + IN_FLIGHT;
         }
         boolean isSent = isSent(values, first);
+        if (sendsLate(values)) {
+            return "about " + EARLIER;
+        }
         ReportedMessage msg = values.reported().msg();
         if (!isSent && hasGuessedRejection && msg.kind() == TraceMessage.APPEND_ENTRIES_RESPONSE && !msg.accepts()) {
             return "about " + IN_FLIGHT;
@@ -192,6 +198,25 @@ final class StartDoubts {
             return "about " + VOTES;
         }
         return isSent && dependsOnlyOnReports(values, first.vars()) ? null : hidden;
+    }
+
+    /** Whether an event sends a message of a term that its server had left when the trace began. Its state then is unknown. */
+    private boolean sendsLate(EventValues values) {
+        ReportedEvent event = values.reported();
+        PackedMessage handled = values.handled;
+        long term = values.event.action().isSend()
+                ? event.msg().term()
+                : event.sent().term();
+        return term > 0
+                && term < ReportedState.initial(header, values.event.node()).currentTerm()
+                && (handled == null
+                        ? values.event.action().isSend()
+                        : event.sent().accepts()
+                                && term == event.msg().term()
+                                && inputs.messages()
+                                        .store()
+                                        .matching(handled, 1)
+                                        .isEmpty());
     }
 
     private EventValues without(EventValues values, List<String> fields) {

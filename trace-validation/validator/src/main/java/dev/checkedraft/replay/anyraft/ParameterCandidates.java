@@ -264,6 +264,9 @@ final class ParameterCandidates {
         }
         all.add(query.commitIndex());
         all.add(query.logLength());
+        if (!has("entries")) {
+            all.add(0); // A heartbeat's response usually acknowledges nothing.
+        }
         return Collections.unmodifiableCollection(all);
     }
 
