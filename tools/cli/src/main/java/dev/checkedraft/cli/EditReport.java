@@ -11,6 +11,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.stream.LongStream;
+import java.util.stream.Stream;
 
 /** Ends the report of a command that has passed with what the rule of {@link Edits} asks for. */
 final class EditReport {
@@ -53,7 +54,9 @@ final class EditReport {
     /** The roots of the proofs of these modules. The core's proof has no module with the suffix. */
     static List<String> rootsOfProofs(List<String> modules) {
         return modules.stream()
-                .map(module -> module + (module.equals(CodeProof.MODULE) ? "!*" : "Induction!*"))
+                .flatMap(module -> module.equals(CodeProof.MODULE)
+                        ? Stream.of(module + "!*")
+                        : Stream.of(module + "Induction!*", module + "Induction!PLAN"))
                 .toList();
     }
 }

@@ -134,10 +134,38 @@ class VariantProofTest {
 
     @Test
     void anUnsupportedVariantIsStillRefuted() throws IOException {
-        edit("ASSUME NilIsNoServer", "CONSTANT Quorum\nASSUME Quorum \\in 1..2\nASSUME NilIsNoServer");
+        edit("ASSUME NilIsNoServer", "CONSTANT Quorum\nASSUME Quorum > 0\nASSUME NilIsNoServer");
         edit("2 * Cardinality(servers) > Cardinality(Server)", "Cardinality(servers) >= Quorum");
-        assertUnsupported(">= Quorum", "by a definition");
+        assertUnsupported(">= Quorum", "add ASSUME Quorum \\in S to Raft.tla");
         prove(1, " is violated");
+    }
+
+    @Test
+    void aQuorumSizeIsProvedForAllItsValues() throws IOException {
+        String meet = "2 * Quorum > Cardinality(Server)";
+        edit(
+                "ASSUME NilIsNoServer",
+                "CONSTANT Quorum\nASSUME Quorum \\in 1..Cardinality(Server)\nASSUME " + meet
+                        + "\nASSUME NilIsNoServer");
+        edit("2 * Cardinality(servers) > Cardinality(Server)", "Cardinality(servers) >= Quorum");
+        deleteRefinements();
+        EditedSpecs.edit(
+                spec.resolve("proof/RaftInduction.json"),
+                "\"kinds\"",
+                "\"assumptions\": [\"" + meet + "\"], \"kinds\"");
+        prove(0, "assumptions: ServersAreFinite, Quorum \\in 1..Cardinality(Server), " + meet + ", NilIsNoServer\n");
+    }
+
+    @Test
+    void aProvedLemmaHasAPartInTheResult() throws IOException {
+        edit(
+                "THEOREM Safety",
+                "Planned == \\A i \\in Server : currentTerm[i] >= 0\nUnplanned == Planned\nTHEOREM Safety");
+        EditedSpecs.edit(
+                spec.resolve("proof/RaftInduction.json"),
+                "\"claims\": [",
+                "\"claims\": [{\"name\": \"Planned\", \"sort\": \"invariant\", \"uses\": [\"TypeOK\"]},");
+        prove(0, "edits with no part in this result: Unplanned (", "--conjunct=Planned");
     }
 
     @ParameterizedTest

@@ -18,6 +18,8 @@ import tla2sany.semantic.ModuleNode;
 import tla2sany.semantic.OpDefNode;
 import tla2sany.semantic.SemanticNode;
 import tla2sany.semantic.SubstInNode;
+import tools.jackson.core.JacksonException;
+import tools.jackson.databind.json.JsonMapper;
 
 /**
  * Collects the definitions, theorem conjuncts, assumptions and INSTANCE substitutions that some roots depend on. A root is
@@ -29,6 +31,7 @@ import tla2sany.semantic.SubstInNode;
  *   <li>{@code M!FORMULAS}, its other theorems, such as those about constants;
  *   <li>{@code M!ASSUME}, its assumptions;
  *   <li>{@code M!ASSUME-IN-TRACES}, those of which the validator skips no conjunct;
+ *   <li>{@code M!PLAN}, the claims in its proof plan, which may be defined in a module that it extends;
  *   <li>{@code M!*}, its own definitions, and every theorem and assumption that it states or inherits.
  * </ul>
  */
@@ -70,12 +73,29 @@ final class SpecParts {
         for (String root : roots) {
             String module = Substitute.module(root);
             try {
-                found.addRoot(spec.module(module), root.substring(module.length() + 1));
+                String name = root.substring(module.length() + 1);
+                for (String each : name.equals("PLAN") ? plannedClaims(spec, module) : List.of(name)) {
+                    found.addRoot(spec.module(module), each);
+                }
             } catch (UncheckedIOException e) {
                 spec.modulesOf(module).forEach(each -> found.parts.add(Part.whole(each)));
             }
         }
         return found.parts;
+    }
+
+    /** The names of the claims in a module's proof plan; none if it has no valid plan. */
+    private static List<String> plannedClaims(SpecText spec, String module) {
+        try {
+            return JsonMapper.shared()
+                    .readTree(spec.read(module + ".json"))
+                    .path("claims")
+                    .valueStream()
+                    .map(claim -> claim.path("name").asString(""))
+                    .toList();
+        } catch (JacksonException e) {
+            return List.of();
+        }
     }
 
     /** The properties in a module's theorems; none if it cannot be parsed. */

@@ -36,6 +36,7 @@ public final class PropertiesModule {
     private final Map<String, String> renamed = new HashMap<>();
     private final Map<String, String> disabled = new LinkedHashMap<>();
     private final List<String> constants = new ArrayList<>();
+    private final List<String> variables = new ArrayList<>();
 
     private PropertiesModule(WalkedSpec walked, Path original, Path file) {
         this.walked = walked;
@@ -90,6 +91,7 @@ public final class PropertiesModule {
             }
         }
         constants.addAll(tree.constants());
+        variables.addAll(tree.variables());
     }
 
     private boolean renameClash(SpecTree.Unreadable error, SpecTree raft) throws IOException {
@@ -120,6 +122,10 @@ public final class PropertiesModule {
 
     boolean isAsWritten() {
         return renamed.isEmpty() && disabled.isEmpty();
+    }
+
+    List<String> variables() {
+        return variables;
     }
 
     public List<String> constants() {

@@ -135,15 +135,26 @@ public final class VariantCheck {
     }
 
     private static Search load(Path folder, String module, PropertiesModule properties) throws IOException {
+        return (Search) load("VariantSearch", folder, module, properties);
+    }
+
+    /** Creates an instance of a class of the package {@code search}, with a module loaded into its own copy of TLC. */
+    static Object load(String type, Path folder, String module, PropertiesModule properties) throws IOException {
         // TLC insists on an initial predicate and a next-state relation. The search takes its own from Spec.
         SpecFiles.writeModule(
                 folder,
                 MODULE,
-                "EXTENDS " + module + "\nUnused_ == FALSE /\\ UNCHANGED " + properties.nameOf("elected")
-                        + "\nNumbers_ == " + WalkModel.NUMBERS + "\n");
+                "EXTENDS " + module + "\nUnused_ == FALSE /\\ UNCHANGED <<" + String.join(", ", properties.variables())
+                        + ">>\nNumbers_ == " + WalkModel.NUMBERS + "\n");
         String search = VariantCheck.class.getPackageName() + ".search.";
-        return (Search) new Evaluator.Loader(search)
-                .load(search + "VariantSearch", folder, MODULE, "Unused_", "Unused_", properties.constants());
+        try {
+            return new Evaluator.Loader(search)
+                    .load(search + type, folder, MODULE, "Unused_", "Unused_", properties.constants());
+        } catch (IOException e) {
+            // TLC says only that parsing failed. Parse the module again, to throw SANY's error instead.
+            SpecTree.readDespiteWarnings(folder, folder.resolve(MODULE + ".tla"));
+            throw e;
+        }
     }
 
     private static boolean proofParses(Path folder) {

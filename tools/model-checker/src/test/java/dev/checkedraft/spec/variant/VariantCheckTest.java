@@ -73,6 +73,15 @@ class VariantCheckTest {
     }
 
     @Test
+    void saysWhatASpecWithoutHistoryLacks() throws IOException {
+        SpecFiles.writeModule(spec.root(), "RaftProperties", "EXTENDS Raft\n");
+        IOException error = assertThrows(IOException.class, () -> assertVerdict(Kind.NO_VIOLATION));
+        assertEquals(
+                "neither Raft.tla nor RaftProperties.tla defines HistoryInit, which the walks need",
+                error.getMessage());
+    }
+
+    @Test
     void refutesANewActionWithAShortRun() throws IOException {
         addAction(FORGET, "Forget(i)");
         VariantVerdict verdict = assertVerdict(Kind.VIOLATED, "ElectionSafety is violated", "Forget at s");

@@ -11,6 +11,7 @@ import dev.checkedraft.spec.proof.smt.SExpression.Group;
 import dev.checkedraft.spec.proof.smt.SExpression.Word;
 import dev.checkedraft.spec.proof.smt.Symbols.Declaration;
 import dev.checkedraft.spec.proof.smt.Term;
+import dev.checkedraft.spec.proof.translation.SpecConstants;
 import java.util.ArrayDeque;
 import java.util.ArrayList;
 import java.util.Deque;
@@ -60,7 +61,7 @@ final class Grounding {
     private static final int MAX_CHARACTERS = 8_000_000;
     private static final int MAX_INSTANCES = 5_000;
 
-    /** The functions whose values count servers, and so are not bounded by {@link Size#most}. */
+    /** The functions whose values count servers, and so are not bounded by {@link Size#most}. Nor are a spec's own constants. */
     private static final Set<String> SIZES = Set.of("card", "Majority", "ElectionQuorum", "CommitQuorum");
 
     /**
@@ -87,6 +88,9 @@ final class Grounding {
     /** For each term whose value is to be read from the model, the constant that is asserted to equal it. */
     private final Map<String, String> shown = new HashMap<>();
 
+    /** Whether the obligation has a constant that is a set of sets of servers. */
+    private boolean hasConstantSetOfSets;
+
     /** Grounds an obligation, which must have been generated for {@code size.servers()} servers. */
     Grounding(Obligation obligation, Size size) {
         this.size = size;
@@ -103,7 +107,7 @@ final class Grounding {
                 facts.add(command.part(1));
             }
         }
-        if (declares("voters")) {
+        if (declares("voters") || hasConstantSetOfSets) {
             enumerateSetsOfServers();
         }
         for (SExpression fact : facts) {
@@ -164,6 +168,9 @@ final class Grounding {
         declarations.append(line).append('\n');
         if (command.head().equals("declare-fun")) {
             resultSorts.put(command.part(1).word(), command.part(3).word());
+            hasConstantSetOfSets |= command.part(1).word().startsWith(SpecConstants.PREFIX)
+                    && command.part(2).parts().stream()
+                            .anyMatch(sort -> sort.word().equals("Servers"));
         } else if (command.head().equals("declare-datatypes")) {
             SExpression constructors = command.part(2).part(0);
             datatypes.put(command.part(1).part(0).part(0).word(), constructors);
@@ -408,7 +415,9 @@ final class Grounding {
         while (!unfinished.isEmpty()) {
             Application term = unfinished.remove();
             String sort = resultSorts.getOrDefault(term.function, "");
-            if (sort.equals(Term.INT) && !SIZES.contains(term.function)) {
+            if (sort.equals(Term.INT)
+                    && !SIZES.contains(term.function)
+                    && !term.function.startsWith(SpecConstants.PREFIX)) {
                 assume("(<= 0 " + term.text + " " + size.most + ")");
             } else if (enumerated.contains(sort)) {
                 assume(isOneOf(term.text, domain(sort)));

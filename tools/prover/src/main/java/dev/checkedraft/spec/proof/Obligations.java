@@ -13,9 +13,11 @@ import dev.checkedraft.spec.proof.smt.Symbols;
 import dev.checkedraft.spec.proof.smt.Term;
 import dev.checkedraft.spec.proof.smt.Theory;
 import dev.checkedraft.spec.proof.translation.ActionPath;
+import dev.checkedraft.spec.proof.translation.Assumption;
 import dev.checkedraft.spec.proof.translation.Definedness;
 import dev.checkedraft.spec.proof.translation.Environment;
 import dev.checkedraft.spec.proof.translation.Environment.Moment;
+import dev.checkedraft.spec.proof.translation.SpecConstants;
 import dev.checkedraft.spec.proof.translation.TranslatedSpec;
 import dev.checkedraft.spec.proof.translation.Translation;
 import dev.checkedraft.spec.proof.translation.Translator;
@@ -29,6 +31,10 @@ import java.util.Map;
 import java.util.Set;
 import java.util.function.Consumer;
 import java.util.function.Predicate;
+import java.util.stream.Stream;
+import tla2sany.semantic.SemanticNode;
+import tla2sany.semantic.Subst;
+import tla2sany.semantic.SubstInNode;
 
 /**
  * Generates a plan's proof obligations. An invariant must hold initially and after each path through the next-state
@@ -104,6 +110,10 @@ final class Obligations {
     private final Theory theory;
     private final List<ActionPath> paths;
     private final Predicate<String> isChosen;
+
+    /** What every obligation assumes about the constants: the typing conjuncts, and the plan's assumptions. */
+    private final List<Assumption> hypotheses;
+
     /** The plan's claims that {@link #isChosen} selects. */
     private final List<Claim> chosenClaims;
 
@@ -130,6 +140,10 @@ final class Obligations {
         this.theory = theory;
         this.paths = paths;
         this.isChosen = isChosen;
+        this.hypotheses = Stream.concat(
+                        spec.constants.typings().stream(),
+                        plan.assumptions().stream().map(name -> Assumption.named(spec.tree, name)))
+                .toList();
         this.chosenClaims =
                 plan.claims().stream().filter(one -> isChosen.test(one.name())).toList();
         this.chosenRefinements = plan.refinements().stream()
@@ -259,13 +273,48 @@ final class Obligations {
             Target target = Target.inInitialState(refinement.name(), state);
             Term other = definition(state, refinement.init(), Moment.BEFORE);
             addEachConjunct(target, other, query -> query.add(init));
-            for (String assumption : allClaims.assumptions()) {
+            for (Assumption assumption : assumptionsOfInstance()) {
                 addEachConjunct(
                         target,
-                        spec.assumption(assumption, state),
-                        query -> assume(query, state, refinement.assumptions()));
+                        assumption.formula(state),
+                        query -> assume(query, state, named(refinement.assumptions())));
             }
         }
+    }
+
+    /**
+     * The hypotheses of the proof that this plan inherits through an INSTANCE, which must be proved here: the ASSUMEs in
+     * the inherited plans, and the typing conjuncts. Empty if there is no such instance.
+     */
+    private List<Assumption> assumptionsOfInstance() {
+        String prefix = allClaims.instance();
+        if (prefix.isEmpty()) {
+            return List.of();
+        }
+        SubstInNode instance = inheritedInstance();
+        List<Assumption> assumptions = new ArrayList<>();
+        for (String name : allClaims.assumptions()) {
+            assumptions.add(Assumption.named(spec.tree, instance, name.substring(prefix.length())));
+        }
+        SpecConstants.of(spec.tree, instance.getInstantiatedModule())
+                .typings()
+                .forEach(typing -> assumptions.add(typing.in(instance)));
+        return assumptions;
+    }
+
+    /** The substitutions of the inherited INSTANCE. {@link Claims} has checked that a refinement names its next-state relation. */
+    private SubstInNode inheritedInstance() {
+        List<SemanticNode> substitutes = allClaims.substitutes(spec.tree);
+        for (Refinement refinement : plan.refinements()) {
+            if (spec.tree.definition(refinement.next()).getBody() instanceof SubstInNode instance
+                    && Stream.of(instance.getSubsts())
+                            .<SemanticNode>map(Subst::getExpr)
+                            .toList()
+                            .equals(substitutes)) {
+                return instance;
+            }
+        }
+        throw new IllegalStateException("no refinement of " + allClaims.instance());
     }
 
     private void addConsequences() {
@@ -410,7 +459,7 @@ final class Obligations {
             }
         }
         Consumer<Query> assumed = query -> {
-            assume(query, translator, refinement.assumptions());
+            assume(query, translator, named(refinement.assumptions()));
             assuming(translator, path.guards, refinement.uses()).accept(query);
             translator.symbols.recordsAreTheirFields().forEach(query::add);
             plan.closed().forEach(query::hide);
@@ -484,14 +533,15 @@ final class Obligations {
         });
     }
 
-    /** Adds the obligations that each assumption is well-defined if those before it hold. */
+    /** Adds the obligations that each assumption is well-defined if those before it hold. The typing conjuncts come first. */
     private void addAssumptionsAreDefined() {
         Translator state = spec.state();
-        List<String> names = isChosen.test(DEFINED) ? allClaims.assumed() : List.of();
-        for (int k = 0; k < names.size(); k++) {
-            Target target = Target.inInitialState(DEFINED, state).qualified(names.get(k));
-            for (Term goal : NormalForm.goals(spec.assumptionIsDefined(names.get(k), state))) {
-                addObligation(target, names.subList(0, k), query -> query.addNegation(goal));
+        List<Assumption> all = isChosen.test(DEFINED) ? withTypings(allClaims.assumed()) : List.of();
+        for (int k = 0; k < all.size(); k++) {
+            Target target =
+                    Target.inInitialState(DEFINED, state).qualified(all.get(k).name());
+            for (Term goal : NormalForm.goals(all.get(k).isDefined(state))) {
+                addObligation(target, all.subList(0, k), query -> query.addNegation(goal));
             }
         }
     }
@@ -536,12 +586,24 @@ final class Obligations {
 
     // -------------------------------------------------------------------------------------------------- assumptions
 
-    /** Adds the named ASSUMEs to a query. */
-    private void assume(Query query, Translator translator, List<String> names) {
-        for (String name : names) {
+    private List<Assumption> named(List<String> names) {
+        return names.stream().map(name -> Assumption.named(spec.tree, name)).toList();
+    }
+
+    private List<Assumption> withTypings(List<String> names) {
+        return Lists.join(spec.constants.typings(), named(names));
+    }
+
+    private static void assume(Query query, Translator translator, List<Assumption> assumptions) {
+        for (Assumption assumption : assumptions) {
+            // The key consists of node IDs, since different assumptions and claims can have the same name or text.
+            String key = assumption.formulas().stream()
+                    .map(SemanticNode::getUid)
+                    .toList()
+                    .toString();
             query.addAll(
-                    translator.prepared.computeIfAbsent(name, k -> Query.prepared(spec.assumption(name, translator))),
-                    name);
+                    translator.prepared.computeIfAbsent(key, _ -> Query.prepared(assumption.formula(translator))),
+                    assumption.name().replaceAll("[^ -~]", "?"));
         }
     }
 
@@ -567,10 +629,10 @@ final class Obligations {
 
     /** Adds an obligation, whose query has the assumptions on constants and what {@code formulas} adds. */
     private void addObligation(Target target, Consumer<Query> formulas) {
-        addObligation(target, plan.assumptions(), formulas);
+        addObligation(target, hypotheses, formulas);
     }
 
-    private void addObligation(Target target, List<String> assumptions, Consumer<Query> formulas) {
+    private void addObligation(Target target, List<Assumption> assumptions, Consumer<Query> formulas) {
         String text = "";
         if (withText) {
             Query query = new Query(target.translator.symbols, theory);

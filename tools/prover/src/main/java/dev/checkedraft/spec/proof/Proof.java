@@ -196,7 +196,7 @@ public final class Proof {
                     throw theorem.error(known + " has no proof of " + name);
                 }
             });
-            Assumptions.checkFor(theorem, spec.tree, known.assumed());
+            Assumptions.checkFor(theorem, spec, known.assumed());
             theorem.check(plan.init(), theorem.init, Set.of(), spec.initial(plan.init()));
             Set<String> actions = new LinkedHashSet<>(theorem.next);
             actions.retainAll(plan.actions());
@@ -211,16 +211,16 @@ public final class Proof {
     }
 
     /**
-     * Report lines that say what the proof shows: the initial predicate, the next-state relation, the assumptions and
-     * the theorems.
+     * Report lines that say what the proof shows: the initial predicate, the next-state relation, the assumptions that
+     * it uses, and the theorems.
      */
     public List<String> statement() {
         List<String> lines = new ArrayList<>();
         for (String name : List.of(plan.init(), plan.next())) {
             lines.add(name + " == " + spec.tree.text(spec.tree.definition(name).getBody()));
         }
-        lines.add("assumptions: " + String.join(", ", spec.tree.assumptions()));
-        List<String> types = Assumptions.implicit(spec.tree, theorems());
+        lines.add("assumptions: " + String.join(", ", Assumptions.used(spec, known)));
+        List<String> types = Assumptions.implicit(spec, theorems());
         if (!types.isEmpty()) {
             lines.add("assumed types: " + String.join(", ", types));
         }

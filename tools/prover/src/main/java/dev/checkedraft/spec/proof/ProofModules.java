@@ -1,5 +1,6 @@
 package dev.checkedraft.spec.proof;
 
+import dev.checkedraft.spec.proof.translation.SpecConstants;
 import dev.checkedraft.spec.syntax.Nodes;
 import dev.checkedraft.spec.syntax.SpecTree;
 import dev.checkedraft.spec.syntax.UntranslatableException;
@@ -154,6 +155,7 @@ final class ProofModules {
                 && instance.indexOf('!') == instance.length() - 1
                 && isBodyOf(body.getInstantiatedModule().getOpDef(base.next()), body.getBody())) {
             List.of(body.getSubsts()).forEach(substitution -> checkKept(substitution, instance));
+            checkBuiltInsAreKept(tree, body, instance);
         } else {
             throw new UntranslatableException(instance + " is not an INSTANCE of " + base.root()
                     + ", so it cannot inherit the claims of that module");
@@ -180,6 +182,21 @@ final class ProofModules {
         if (isConstant(substitution.getOp()) && !isKept && !isChosen) {
             throw new UntranslatableException(instance + " replaces the constant " + name
                     + ", about which the inherited proof makes assumptions: remove this substitution");
+        }
+    }
+
+    /** Checks that a constant that is built in for the inherited proof is built in here too, and so has the same type. */
+    private static void checkBuiltInsAreKept(SpecTree tree, SubstInNode body, String instance) {
+        SpecConstants inherited = SpecConstants.of(tree, body.getInstantiatedModule());
+        SpecConstants own = SpecConstants.of(tree);
+        for (Subst substitution : body.getSubsts()) {
+            String name = substitution.getOp().getName().toString();
+            if (Nodes.operator(substitution.getExpr()).equals(name)
+                    && inherited.isBuiltIn(name)
+                    && !own.isBuiltIn(name)) {
+                throw new UntranslatableException("the proof that " + instance + " inherits needs the built-in type of "
+                        + name + ": make the same ASSUMEs about that constant");
+            }
         }
     }
 

@@ -11,7 +11,8 @@ import java.util.Set;
 /**
  * The results of a proof as a table.
  *
- * @param columns the actions, and "in one state" for claims that are not about steps
+ * @param columns the actions, "other steps" for steps without an action name, and "in one state" for claims that are not
+ *     about steps
  * @param rows for each claim and column, the time in seconds, "reused", or OPEN or LIMIT if something is not proved
  */
 public record ProofTable(List<String> columns, Map<String, Map<String, String>> rows) {
@@ -58,7 +59,10 @@ public record ProofTable(List<String> columns, Map<String, Map<String, String>> 
     }
 
     private static String column(Obligation obligation) {
-        return obligation.action().isEmpty() ? "in one state" : obligation.action();
+        if (!obligation.action().isEmpty()) {
+            return obligation.action();
+        }
+        return obligation.situation() instanceof Situation.Step ? "other steps" : "in one state";
     }
 
     private static String cell(List<ProofVerdict> verdicts) {

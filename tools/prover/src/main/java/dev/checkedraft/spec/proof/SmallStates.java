@@ -4,6 +4,7 @@ import dev.checkedraft.spec.evaluation.Evaluator;
 import dev.checkedraft.spec.evaluation.FailingPart;
 import dev.checkedraft.spec.evaluation.State;
 import dev.checkedraft.spec.proof.Grounding.Size;
+import dev.checkedraft.spec.proof.translation.SpecConstants;
 import dev.checkedraft.spec.result.TlaValue;
 import java.io.IOException;
 import java.nio.file.Path;
@@ -117,7 +118,7 @@ final class SmallStates {
         spent += PARSING_EFFORT;
         try {
             Grounding query = new Grounding(obligation, size);
-            StateReader reader = new StateReader(query, trials.spec.tree.constants(), trials.spec.variables());
+            StateReader reader = new StateReader(query, trials.spec);
             Grounding.Answer answer = query.solve(LIMIT);
             spent += answer.effort();
             Map<String, String> model = answer.values();
@@ -204,7 +205,7 @@ final class SmallStates {
             return null;
         }
         Map<String, TlaValue> constants = new LinkedHashMap<>(values);
-        constants.keySet().retainAll(SHOWN_CONSTANTS);
+        constants.keySet().removeIf(name -> !isShown(name));
         if (action.isEmpty()) {
             FailingPart failure = before.failure(question.formula);
             return failure == null || !failure.isFalse()
@@ -258,6 +259,12 @@ final class SmallStates {
         FailingPart failure =
                 question.isOfStep ? before.failure(question.formula, after) : after.failure(question.formula);
         return failure != null && failure.isFalse();
+    }
+
+    private boolean isShown(String constant) {
+        SpecConstants constants = trials.spec.constants;
+        return constants.types().containsKey(constant)
+                || (SHOWN_CONSTANTS.contains(constant) && constants.isBuiltIn(constant));
     }
 
     private Evaluator tlc() throws IOException {

@@ -4,6 +4,8 @@ import dev.checkedraft.spec.proof.smt.Kind;
 import dev.checkedraft.spec.proof.smt.Kinds;
 import dev.checkedraft.spec.proof.smt.Lists;
 import dev.checkedraft.spec.proof.smt.Term;
+import dev.checkedraft.spec.proof.translation.SpecConstants;
+import dev.checkedraft.spec.proof.translation.TranslatedSpec;
 import dev.checkedraft.spec.result.TlaValue;
 import java.util.ArrayList;
 import java.util.Iterator;
@@ -34,16 +36,24 @@ final class StateReader {
 
     private Map<String, String> model = Map.of();
 
-    StateReader(Grounding query, List<String> constants, Map<String, Kind> variables) {
+    StateReader(Grounding query, TranslatedSpec spec) {
         this.query = query;
         Map<String, Supplier<TlaValue>> known = constants();
-        for (String constant : constants) {
+        for (String constant : spec.tree.constants()) {
             Supplier<TlaValue> value = known.get(constant);
-            if (value != null) {
+            if (value != null && spec.constants.isBuiltIn(constant)) {
                 wanted.put(constant, value);
             }
         }
-        for (Map.Entry<String, Kind> each : variables.entrySet()) {
+        for (Map.Entry<String, Kind> each : spec.constants.types().entrySet()) {
+            String symbol = SpecConstants.PREFIX + each.getKey();
+            // A set that the obligation does not mention may be empty, and the sort of its elements may be undeclared.
+            boolean isFree = each.getValue() instanceof Kind.SetOf && !query.declares(symbol);
+            wanted.put(
+                    each.getKey(),
+                    isFree ? () -> set(List.of()) : variable(each.getValue(), symbol, List.of(), List.of()));
+        }
+        for (Map.Entry<String, Kind> each : spec.variables().entrySet()) {
             wanted.put(each.getKey(), variable(each.getValue(), each.getKey(), List.of(), List.of()));
         }
     }
@@ -60,7 +70,7 @@ final class StateReader {
     // constants
 
     /**
-     * The values of the constants that the translation supports. It also constrains the query's quorum sizes to be
+     * The values of the built-in constants. It also constrains the query's quorum sizes to be
      * majorities.
      */
     private Map<String, Supplier<TlaValue>> constants() {

@@ -33,8 +33,6 @@ public final class UnsupportedConstructs {
             return ofAction(message, raft);
         } else if (message.contains(UNTYPED)) {
             return ofVariable(message, raft);
-        } else if (message.contains("not supported: the constant ")) {
-            return message + ": replace a new constant by a definition, such as Limit == 2";
         } else if (message.contains("with the fields ") || message.contains("not supported: the field ")) {
             return message + ": if this is a message, " + DECLARE_MESSAGE;
         }

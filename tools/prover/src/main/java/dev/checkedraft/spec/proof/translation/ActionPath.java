@@ -149,7 +149,7 @@ public final class ActionPath {
             ActionPath step = new ActionPath(spec, relation, isInitial, pending);
             try {
                 Moment moment = isInitial ? Moment.AFTER : Moment.BEFORE;
-                Position top = new Position(Set.of(relation.whole), false, false);
+                Position top = new Position(Set.of(relation.whole), false, relation.actions.contains(relation.whole));
                 step.walk(spec.tree.definition(relation.whole).getBody(), Environment.of(moment), top);
                 step.walkHistory();
                 step.finish(spec.variables());

@@ -25,6 +25,7 @@ import tla2sany.semantic.SubstInNode;
 public final class TranslatedSpec {
     public final SpecTree tree;
     public final Kinds kinds;
+    public final SpecConstants constants;
     private final Set<String> named;
     private final Translator.Factory translators;
     /** The types of the variables, sorted by variable name. */
@@ -46,6 +47,7 @@ public final class TranslatedSpec {
         this.named = named;
         this.translators = translators;
         kinds = new Kinds(tree.recordNames());
+        constants = SpecConstants.of(tree);
         Map<String, Kind> found = new LinkedHashMap<>();
         Translator translator = translator();
         for (String name : typing) {
@@ -64,14 +66,7 @@ public final class TranslatedSpec {
     }
 
     public Translator translator() {
-        Translator translator = translators.make(kinds, CONSTANTS, named);
-        translator.symbols.declare("Majority", List.of(), Term.INT);
-        translator.symbols.declare("ElectionQuorum", List.of(Term.INT), Term.INT);
-        translator.symbols.declare("CommitQuorum", List.of(Term.INT), Term.INT);
-        translator.symbols.declare("Initial", List.of(), Kinds.VALUE.sort());
-        translator.symbols.declare("isConfiguration", List.of(Kinds.VALUE.sort()), Term.BOOL);
-        translator.symbols.declare("OnAppend", List.of(), Term.BOOL);
-        return translator;
+        return constants.translator(translators, kinds, named);
     }
 
     public Map<String, Kind> variables() {
@@ -126,8 +121,8 @@ public final class TranslatedSpec {
             }
         });
         for (String quorum : List.of("ElectionQuorum", "CommitQuorum")) {
-            if (tree.knows(quorum)) {
-                // quorumFunction extends the function to all integers. An ASSUME about its whole domain
+            if (constants.isBuiltIn(quorum)) {
+                // The translation extends the function to all integers. An ASSUME about its whole domain
                 // may be contradictory for the added sizes.
                 samples.add(Term.apply(quorum, Term.INT, Term.number(0)));
                 samples.add(Term.apply(quorum, Term.INT, Term.number(-1)));
@@ -143,24 +138,9 @@ public final class TranslatedSpec {
         return TypedValues.unflat(kind, terms.iterator());
     }
 
-    /** Translates an assumption about the spec's constants. */
+    /** Translates the assumption that {@link SpecTree#assumptions} lists under this name. */
     public Term assumption(String name, Translator translator) {
-        translator.isAssumption = true;
-        try {
-            return translator.formula(tree.assumption(name), Environment.of(Moment.BEFORE));
-        } finally {
-            translator.isAssumption = false;
-        }
-    }
-
-    /** The condition that an assumption is well-defined. */
-    public Term assumptionIsDefined(String name, Translator translator) {
-        translator.isAssumption = true;
-        try {
-            return new Definedness(translator, Set.of()).ofWhole(tree.assumption(name), Environment.of(Moment.BEFORE));
-        } finally {
-            translator.isAssumption = false;
-        }
+        return Assumption.named(tree, name).formula(translator);
     }
 
     /**
@@ -189,74 +169,6 @@ public final class TranslatedSpec {
         } else if (kind instanceof Kind.Tuple tuple) {
             tuple.parts().forEach(part -> elements(part, elements));
         }
-    }
-
-    /**
-     * The built-in translations of the spec's constants. The sort Value covers everything that a log entry can contain,
-     * including the no-op and configurations.
-     */
-    private static final Map<String, Translation> CONSTANTS = Map.of(
-            "Server", new Translation.Set(Kinds.SERVER, true, TranslatedSpec::isServer),
-            "Nil", new Scalar(TypedValues.NIL, Kinds.VOTE),
-            "Value", values("isValue"),
-            "NoOp", new Scalar(Term.apply("noOp", "Value"), Kinds.VALUE),
-            "ElectionQuorum", quorumFunction("ElectionQuorum"),
-            "CommitQuorum", quorumFunction("CommitQuorum"),
-            "Majority", Translation.integer(Term.apply("Majority", Term.INT)),
-            "Initial", new Scalar(Term.apply("Initial", "Value"), Kinds.VALUE),
-            "Configurations", values("isConfiguration"),
-            "OnAppend", Translation.bool(Term.apply("OnAppend", Term.BOOL)));
-
-    /**
-     * For each constant, the facts that the translation takes for granted. A spec must state each of them as an ASSUME,
-     * in these words.
-     */
-    public static final Map<String, List<String>> ASSUMED = Map.of(
-            "Server", List.of("IsFiniteSet(Server)", "Server # {}"),
-            "Nil", List.of("Nil \\notin Server"),
-            "Initial", List.of("Initial \\subseteq SUBSET Server"),
-            "Configurations", List.of("Configurations \\subseteq SUBSET SUBSET Server"),
-            "ElectionQuorum", List.of("1..Cardinality(Server) \\subseteq DOMAIN ElectionQuorum"),
-            "CommitQuorum", List.of("1..Cardinality(Server) \\subseteq DOMAIN CommitQuorum"));
-
-    /**
-     * Translates a constant that maps a number of voters to a quorum size. The function is extended to all integers,
-     * which is harmless because no voter set has one of the added sizes. The extension would show in DOMAIN, so only an
-     * ASSUME may use the function's domain.
-     */
-    private static Translation quorumFunction(String name) {
-        return new Translation.Mapping(
-                new Translation.Set(Kinds.INT, false, size -> {
-                    size(size);
-                    return Term.TRUE;
-                }),
-                size -> Translation.integer(Term.apply(name, Term.INT, size(size))));
-    }
-
-    private static Term size(Translation value) {
-        if (value instanceof Scalar scalar && scalar.kind().equals(Kinds.INT)) {
-            return scalar.term();
-        }
-        throw new UntranslatableException("a quorum size whose argument is not a number");
-    }
-
-    private static Term isServer(Translation value) {
-        if (value instanceof Scalar scalar && scalar.kind().equals(Kinds.VOTE)) {
-            return Term.not(Term.equal(scalar.term(), TypedValues.NIL));
-        }
-        if (value instanceof Scalar scalar && scalar.kind().equals(Kinds.SERVER)) {
-            return Term.TRUE;
-        }
-        throw new UntranslatableException("a comparison of a server with a value of another type");
-    }
-
-    private static Translation values(String predicate) {
-        return new Translation.Set(Kinds.VALUE, false, value -> {
-            if (value instanceof Scalar scalar && scalar.kind().equals(Kinds.VALUE)) {
-                return Term.apply(predicate, Term.BOOL, scalar.term());
-            }
-            throw new UntranslatableException("a comparison of a client's value with a value of another type");
-        });
     }
 
     /**

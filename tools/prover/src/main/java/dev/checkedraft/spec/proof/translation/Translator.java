@@ -43,7 +43,7 @@ public class Translator {
         /**
          * Creates a translator.
          *
-         * @param constants the meanings of the spec's constants
+         * @param constants the meanings of the built-in constants
          * @param named operators that get a symbol of their own
          */
         Translator make(Kinds kinds, Map<String, Translation> constants, Set<String> named);
@@ -65,7 +65,10 @@ public class Translator {
     private final Map<String, Translation> before = new HashMap<>();
     private final Map<String, Translation> after = new HashMap<>();
     private final Map<String, Translation> constants;
-    /** Whether an ASSUME is being translated. Only an ASSUME may take the DOMAIN of a constant. */
+
+    /** The constants that are not built in, but have a type from an ASSUME; see {@link SpecConstants}. */
+    final Map<String, Translation> typedConstants = new HashMap<>();
+    /** Whether an ASSUME is being translated. Only an ASSUME may take the DOMAIN of a built-in constant. */
     boolean isAssumption;
 
     /** The variables whose next-state values have been read since the last {@link #takeRead}. */
@@ -182,7 +185,7 @@ public class Translator {
         return namedOperators.contains(operator);
     }
 
-    /** Whether an expression is a constant of the spec, possibly under the name of an argument or a definition. */
+    /** Whether an expression is a built-in constant, possibly under the name of an argument or a definition. */
     boolean isConstant(SemanticNode node, Environment env) {
         OpDefNode definition = Nodes.ownDefinition(node);
         if (definition != null && definition.getArity() == 0 && !definition.getInRecursive()) {
@@ -191,7 +194,8 @@ public class Translator {
         return node instanceof OpApplNode application
                 && (env.find(application.getOperator()) instanceof Lazy lazy
                         ? isConstant(lazy.node, lazy.env)
-                        : application.getOperator().getKind() == ASTConstants.ConstantDeclKind);
+                        : application.getOperator().getKind() == ASTConstants.ConstantDeclKind
+                                && !typedConstants.containsKey(Nodes.operator(node)));
     }
 
     private Translation application(OpApplNode node, Environment env) {
@@ -226,11 +230,7 @@ public class Translator {
             return value;
         }
         if (operator.getKind() == ASTConstants.ConstantDeclKind) {
-            Translation value = constants.get(name);
-            if (value == null || arguments.length > 0) {
-                throw Nodes.unknown(node, "the constant " + name);
-            }
-            return value;
+            return constant(name, node);
         }
         if (operator.getKind() == ASTConstants.BuiltInKind) {
             return builtIn(name, node, env);
@@ -248,6 +248,24 @@ public class Translator {
                     : eval(definition.getBody(), inner);
         }
         throw Nodes.unknown(node, "the operator " + name);
+    }
+
+    private Translation constant(String name, OpApplNode node) {
+        if (node.getArgs().length > 0) {
+            throw Nodes.unknown(
+                    node,
+                    "the constant operator " + name + " (define it, or declare a function with ASSUME " + name
+                            + " \\in [Server -> Nat])");
+        }
+        Translation value = constants.containsKey(name) ? constants.get(name) : typedConstants.get(name);
+        if (value == null) {
+            throw Nodes.unknown(
+                    node,
+                    "the constant " + name + " without a known type (add ASSUME " + name + " \\in S to "
+                            + node.getOperator().getLocation().source()
+                            + ".tla, where S is a set such as Nat, BOOLEAN, Server, SUBSET Server or [Server -> Nat])");
+        }
+        return value;
     }
 
     /**
