@@ -6,6 +6,7 @@ import dev.checkedraft.spec.proof.smt.Theory;
 import dev.checkedraft.spec.proof.translation.ActionPath;
 import dev.checkedraft.spec.proof.translation.TranslatedSpec;
 import dev.checkedraft.spec.syntax.ParsedModules;
+import dev.checkedraft.spec.syntax.SpecTree;
 import dev.checkedraft.spec.syntax.UntranslatableException;
 import java.io.IOException;
 import java.nio.file.Files;
@@ -139,6 +140,10 @@ public final class Proof {
     /** The search result for each plan entry that has no sort, by claim name. */
     public Map<String, FoundEntry> found() {
         return found;
+    }
+
+    SpecTree tree() {
+        return spec.tree;
     }
 
     public Path folder() {

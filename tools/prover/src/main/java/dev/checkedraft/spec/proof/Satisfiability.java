@@ -31,7 +31,7 @@ public final class Satisfiability {
     /** The solver's effort limit for one query. */
     private static final int LIMIT = Prover.LIMIT / 20;
 
-    /** The result of {@link #of}. */
+    /** The result of the check. */
     public sealed interface Result {}
 
     /**
@@ -72,7 +72,17 @@ public final class Satisfiability {
      * @throws IOException if Raft.tla cannot be read
      */
     public static Result of(Path folder) throws IOException {
-        SpecTree tree = read(folder);
+        return of(folder, read(folder));
+    }
+
+    /** Like {@link #of(Path)}, but without parsing anything again. The proof's module must extend Raft.tla. */
+    public static Result of(Proof proof) {
+        String properties = WalkedSpec.RAFT.properties();
+        SpecTree tree = proof.tree();
+        return of(proof.folder(), tree.of(tree.includes(properties) ? properties : WalkedSpec.RAFT.module));
+    }
+
+    private static Result of(Path folder, SpecTree tree) {
         SpecConstants constants = SpecConstants.of(tree);
         List<SemanticNode> conjuncts = Assumption.all(tree).stream()
                 .flatMap(assumption -> assumption.conjuncts().stream())

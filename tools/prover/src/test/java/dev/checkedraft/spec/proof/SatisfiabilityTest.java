@@ -40,6 +40,16 @@ class SatisfiabilityTest {
     }
 
     @Test
+    @Tag("prover") // loads the proof
+    void aProofIsCheckedWithAssumptionsThatItDoesNotUse() throws IOException {
+        assertEquals(
+                new Satisfiable(Map.of()), Satisfiability.of(Proof.read(SpecCopy.ORIGINAL.root(), "RaftInduction")));
+        Result ofFolder = with("RaftProperties", "ASSUME 1 > 2");
+        assertInstanceOf(Contradictory.class, ofFolder);
+        assertEquals(ofFolder, Satisfiability.of(Proof.read(folder, "RaftInduction")));
+    }
+
+    @Test
     void aContradictionNamesOnlyItsConjuncts() throws IOException {
         Result result = with("Raft", """
                 CONSTANTS A, B, Name

@@ -5,7 +5,6 @@ import dev.checkedraft.spec.variant.ExampleConstants;
 import dev.checkedraft.spec.variant.PropertiesModule;
 import dev.checkedraft.spec.variant.search.Constants.Setting;
 import java.nio.file.Path;
-import java.util.List;
 import java.util.Map;
 import java.util.Random;
 import java.util.TreeMap;
@@ -13,9 +12,6 @@ import tlc2.tool.impl.ChoosingTool;
 
 /** Draws one setting of the constants. {@link ExampleConstants} creates it in a class loader of its own, for one spec. */
 public final class ConstantsFinder implements ExampleConstants.Finder {
-    /** The number of servers in the example, if the assumptions allow it. */
-    private static final int SERVERS = 3;
-
     private static final int CLIENT_VALUES = 2;
 
     private final ChoosingTool tool;
@@ -27,10 +23,7 @@ public final class ConstantsFinder implements ExampleConstants.Finder {
     @Override
     public Map<String, String> find(PropertiesModule properties) {
         LoadedSpec spec = new LoadedSpec(tool, properties);
-        Map<Integer, List<Setting>> bySize =
-                RandomSettings.choose(spec, Constants.of(spec), new Random(1), CLIENT_VALUES).bySize;
-        Setting setting =
-                bySize.getOrDefault(SERVERS, bySize.values().iterator().next()).getFirst();
+        Setting setting = RandomSettings.example(spec, Constants.of(spec), new Random(1), CLIENT_VALUES);
         Map<String, String> values = new TreeMap<>();
         setting.shown.forEach((name, value) -> values.put(name, value.toString()));
         return values;

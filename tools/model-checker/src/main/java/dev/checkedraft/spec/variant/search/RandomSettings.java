@@ -21,6 +21,7 @@ import tlc2.value.impl.Value;
 
 /** Draws the settings of the {@link Constants} with which a search runs: a few for each number of servers. */
 final class RandomSettings {
+    private static final int EXAMPLE_SERVERS = 3;
     private static final int USUAL_SERVERS = 5;
     private static final int MOST_SERVERS = 9;
     private static final int ATTEMPTS = 1000;
@@ -61,6 +62,29 @@ final class RandomSettings {
         }
         throw new IllegalArgumentException(rejection + ": found no constants with 1 to " + MOST_SERVERS
                 + " servers that satisfy this ASSUME: give each new constant a small range, as in ASSUME C \\in 1..3");
+    }
+
+    /**
+     * One setting, with three servers if the assumptions allow it.
+     *
+     * @throws IllegalArgumentException if no setting is found
+     */
+    static Setting example(LoadedSpec spec, Constants constants, Random random, int clientValues) {
+        RandomSettings settings = new RandomSettings(spec, constants, random, clientValues);
+        for (int k = 0; k < ATTEMPTS; k++) {
+            Setting setting = constants
+                    .assign(constant -> settings.draw(constant, EXAMPLE_SERVERS, false), constants.assumptions)
+                    .setting();
+            if (setting != null) {
+                return setting;
+            }
+        }
+        return choose(spec, constants, random, clientValues)
+                .bySize
+                .values()
+                .iterator()
+                .next()
+                .getFirst();
     }
 
     /** Adds settings with this number of servers, if the assumptions allow any. Returns the last attempt's rejection. */
