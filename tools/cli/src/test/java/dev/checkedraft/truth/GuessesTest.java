@@ -69,6 +69,7 @@ class GuessesTest {
         "unacknowledged-entry-lost, give its matchIndex",
         "acknowledged-guessed-terms, list its entries",
         "sent-guessed-term, list its entries",
+        "received-guessed-term, list its entries",
         "some-earlier-votes, give its role and votesGranted",
         "late-response-of-earlier-term, start the trace earlier",
         "guessed-entries-in-flight, report all fields of msg"

@@ -75,7 +75,7 @@ record GuessedTerms(AssumedTerms terms, MessageSources messages) {
     }
 
     private static int lastIndex(ReportedMessage msg) {
-        return msg.lastIndex() == UNKNOWN ? Integer.MAX_VALUE : (int) msg.lastIndex();
+        return msg.logIndex() == UNKNOWN || msg.lastIndex() == UNKNOWN ? Integer.MAX_VALUE : (int) msg.lastIndex();
     }
 
     private boolean isGuessedAtSender(ReportedMessage msg, TLCState before, int first, int last) {
