@@ -23,7 +23,11 @@ record FailedVariant(boolean isRefuted, List<String> lines) {
     static final String WITHOUT_REFINEMENT =
             "to prove Raft.tla on its own, delete \"refinements\" from proof/RaftInduction.json and pass --module Raft";
 
-    private static final String REFINEMENT = "RefinesAnyRaft";
+    static final String FIXED_VOTERS =
+            "This proof is for fixed voters only. It does not show that the variant refines AnyRaft.tla,"
+                    + " on which the proofs of membership changes, of lagging disks and of the Java core build.";
+
+    static final String REFINEMENT = "RefinesAnyRaft";
 
     /** The steps of a quick counterexample search, used if only part of the proof was run or safety is proved. */
     private static final int FEW_STEPS = 100_000;
@@ -50,7 +54,7 @@ record FailedVariant(boolean isRefuted, List<String> lines) {
         // Skip the search only if the whole proof was run, it proves safety, and only built-in lemmas or the refinement
         // failed.
         if (!isSafe || !isHarmless) {
-            FailedVariant walked = walk(proof.folder(), isWhole && !isSafe);
+            FailedVariant walked = walk(proof.folder(), isWhole && !isSafe ? VariantCheck.STEPS : FEW_STEPS);
             if (walked.isRefuted) {
                 return walked;
             }
@@ -80,10 +84,10 @@ record FailedVariant(boolean isRefuted, List<String> lines) {
         return new FailedVariant(false, lines);
     }
 
-    /** Searches random walks for a counterexample. A thorough search is as long as that of {@code raft check hunt}. */
-    static FailedVariant walk(Path spec, boolean isThorough) {
+    /** Searches random walks for a counterexample. */
+    static FailedVariant walk(Path spec, int steps) {
         System.err.println("raft: searching random walks of Raft.tla for a counterexample");
-        int steps = isThorough ? VariantCheck.STEPS : FEW_STEPS;
+
         ProgressLine line = new ProgressLine();
         try {
             VariantVerdict verdict = VariantCheck.run(

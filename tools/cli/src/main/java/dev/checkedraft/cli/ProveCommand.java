@@ -16,17 +16,22 @@ import dev.checkedraft.spec.proof.Proof;
 import dev.checkedraft.spec.proof.ProofTable;
 import dev.checkedraft.spec.proof.ProofVerdict;
 import dev.checkedraft.spec.proof.Prover;
+import dev.checkedraft.spec.proof.Satisfiability;
 import dev.checkedraft.spec.proof.code.CodeProof;
 import dev.checkedraft.spec.proof.code.CodeVerdict;
 import dev.checkedraft.spec.proof.code.CoreSources;
+import dev.checkedraft.spec.proof.repair.VariantRepair;
 import dev.checkedraft.spec.proof.smt.Lists;
+import dev.checkedraft.spec.substitute.Edits;
 import dev.checkedraft.spec.substitute.Substitutes;
 import dev.checkedraft.spec.syntax.SpecTree;
 import dev.checkedraft.spec.syntax.UntranslatableException;
+import dev.checkedraft.spec.variant.VariantCheck;
 import dev.checkedraft.text.Plurals;
 import dev.checkedraft.text.PrintableText;
 import java.io.IOException;
 import java.nio.file.Files;
+import java.nio.file.LinkOption;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.HashSet;
@@ -126,8 +131,14 @@ final class ProveCommand implements Callable<Integer> {
             names = "--spec",
             paramLabel = "DIR",
             description = "prove the specs in DIR, an edited copy of the spec directory. If the proof of Raft"
-                    + " fails, search random walks for a counterexample")
+                    + " fails, repair it, and search random walks for a counterexample")
     private @Nullable Path folder;
+
+    @Option(
+            names = "--keep",
+            paramLabel = "DIR",
+            description = "with --spec: write the spec and the repaired proof of Raft to the new directory DIR")
+    private @Nullable Path keep;
 
     @Option(
             names = "--core",
@@ -180,7 +191,18 @@ final class ProveCommand implements Callable<Integer> {
     /** The claims that this run has failed to prove. */
     private final Set<String> failed = new HashSet<>();
 
-    /** Whether Raft.tla is refuted or unsupported, so that the remaining modules are pointless. */
+    /** The specs to prove. After a repair, this is a copy with the repaired proof, on which the later modules build. */
+    private Path spec = Path.of("");
+
+    /** Whether Raft.tla in the {@code --spec} folder is edited, and its whole proof is to be solved. */
+    private boolean repairs;
+
+    private boolean isRepaired;
+
+    /** Whether a proof of Raft.tla without its refinement of AnyRaft.tla is an answer. It is not if other modules matter. */
+    private boolean mayOmitRefinement;
+
+    /** Whether Raft.tla is refuted, unsupported or proved only for fixed voters, so that the remaining modules are pointless. */
     private boolean isAbandoned;
 
     @Mixin
@@ -218,7 +240,7 @@ final class ProveCommand implements Callable<Integer> {
             AtomicFile.prepareDirectory(out);
         }
         SpecFiles files = SpecFolder.of(folder);
-        Path spec = files.root();
+        spec = files.root();
         Substitutes substitutes = Substitutes.of(files);
         boolean isEdited = folder != null
                 || !Stream.of("Raft-proof", "RaftMembership-proof", "Cluster-proof")
@@ -226,6 +248,12 @@ final class ProveCommand implements Callable<Integer> {
         if (folder == null && isEdited && !list && out == null) {
             System.out.println("The specs in this checkout have been modified.");
         }
+        Edits edits = substitutes.edits();
+        repairs = folder != null && isWhole() && isSolving() && edits.hasEditIn(SpecProving.RAFT);
+        mayOmitRefinement = core == null
+                && (module == null || module.equals(SpecProving.RAFT))
+                && Stream.of("AnyRaft", "RaftRefinement", "RaftMembership").noneMatch(edits::hasEditIn);
+        checkKeep();
         List<String> names = isEdited && isWhole() && isSolving() ? withBases(spec, names()) : names();
         if (module == null && core == null) {
             reportUnusedPlans(spec, names);
@@ -239,8 +267,23 @@ final class ProveCommand implements Callable<Integer> {
                     + "; --out DIR writes the obligations as files for another solver");
             return ExitCode.UNDECIDED;
         }
-        int code = runAll(spec, names);
-        return isSolving() ? EditReport.account(code, substitutes, EditReport.rootsOfProofs(names)) : code;
+        int code = runAll(names);
+        List<String> proved = isAbandoned ? List.of(SpecProving.RAFT) : names;
+        return isSolving()
+                ? EditReport.account(
+                        code,
+                        isRepaired ? Substitutes.of(SpecFiles.in(spec)) : substitutes,
+                        EditReport.rootsOfProofs(proved))
+                : code;
+    }
+
+    private void checkKeep() {
+        Path target = keep;
+        if (target != null && !repairs) {
+            throw new WrongUsage("--keep needs the whole proof of a --spec folder in which Raft.tla is edited");
+        } else if (target != null && Files.exists(target, LinkOption.NOFOLLOW_LINKS)) {
+            throw new WrongUsage("--keep " + target + ": it exists, and is never overwritten: name a new directory");
+        }
     }
 
     private boolean isWhole() {
@@ -252,7 +295,7 @@ final class ProveCommand implements Callable<Integer> {
     }
 
     /** Handles one module at a time, since the obligations of all would not fit in a small heap. */
-    private int runAll(Path spec, List<String> names) throws IOException, InterruptedException {
+    private int runAll(List<String> names) throws IOException, InterruptedException {
         Stages stages = new Stages();
         int code = ExitCode.OK;
         for (int k = 0; k < names.size(); k++) {
@@ -263,7 +306,7 @@ final class ProveCommand implements Callable<Integer> {
             } else if (names.size() > 1 && isWhole() && isSolving()) {
                 stages.begin(Stages.proof(names, name));
             }
-            code = ExitCode.worse(code, name.equals(CodeProof.MODULE) ? runCode(spec) : runSpec(spec, name));
+            code = ExitCode.worse(code, name.equals(CodeProof.MODULE) ? runCode() : runSpec(name));
         }
         if (seenClaims.isEmpty() && code == ExitCode.OK) {
             throw new IllegalArgumentException("there is no obligation for "
@@ -282,15 +325,23 @@ final class ProveCommand implements Callable<Integer> {
         return code;
     }
 
-    private int runSpec(Path spec, String name) throws IOException, InterruptedException {
+    private int runSpec(String name) throws IOException, InterruptedException {
+        VariantProving variant = null;
         Predicate<String> actions = taken -> action == null || taken.equals(action);
         SpecProving proving;
         try {
-            proving = SpecProving.of(
-                    spec,
-                    name,
-                    servers,
-                    proof -> list ? proof.listed(this::isChosen, actions) : proof.obligations(this::isChosen, actions));
+            variant = repairs && name.equals(SpecProving.RAFT)
+                    ? new VariantProving(spec, servers, prover(), mayOmitRefinement)
+                    : null;
+            proving = variant != null
+                    ? variant.translate()
+                    : SpecProving.of(
+                            spec,
+                            name,
+                            servers,
+                            proof -> list
+                                    ? proof.listed(this::isChosen, actions)
+                                    : proof.obligations(this::isChosen, actions));
         } catch (UntranslatableException | IOException e) {
             if (!name.equals(SpecProving.RAFT) || !isWhole() || !isSolving()) {
                 throw e;
@@ -298,12 +349,73 @@ final class ProveCommand implements Callable<Integer> {
             // Random walks can handle much that the prover cannot, but not a syntax error: let the parser throw first.
             SpecTree.read(spec, name);
             int code = abandon(ErrorText.message(e));
-            FailedVariant walked = FailedVariant.walk(spec, true);
+            FailedVariant walked = FailedVariant.walk(spec, VariantCheck.STEPS);
             walked.lines().forEach(System.out::println);
             return walked.isRefuted() ? ExitCode.FAILED : code;
         }
+        int satisfiable =
+                name.equals(SpecProving.RAFT) && isSolving() ? checkAssumptions(proving.proof()) : ExitCode.OK;
+        if (satisfiable == ExitCode.USAGE) {
+            return satisfiable;
+        }
+        return ExitCode.worse(
+                satisfiable, variant == null ? runTranslated(name, proving, null) : runVariant(variant, proving));
+    }
+
+    /** A proof under ASSUMEs that no constants satisfy would be vacuous. */
+    private int checkAssumptions(Proof proof) {
+        return switch (Satisfiability.of(proof)) {
+            case Satisfiability.Satisfiable _ -> ExitCode.OK;
+            case Satisfiability.Contradictory(String message) -> abandon(message);
+            case Satisfiability.Unknown(String message) -> {
+                System.out.println("undecided: " + message);
+                yield ExitCode.UNDECIDED;
+            }
+        };
+    }
+
+    private int runVariant(VariantProving variant, SpecProving written) throws IOException, InterruptedException {
+        long start = System.nanoTime();
+        if (!(variant.prepare(written) instanceof VariantProving.Prepared prepared)) {
+            isAbandoned = true;
+            return ExitCode.FAILED;
+        }
+        Proof proof = prepared.proving().proof();
+        spec = proof.folder();
+        VariantRepair.Outcome outcome = prepared.outcome();
+        isRepaired = outcome != null;
+        int code = runTranslated(SpecProving.RAFT, prepared.proving(), prepared.verdicts());
+        if (outcome != null) {
+            System.out.println(String.format(
+                    Locale.ROOT,
+                    "The proof was repaired, in %.0f s with its check:",
+                    (System.nanoTime() - start) / 1e9));
+            (outcome.lines().isEmpty() ? List.of("only its plan has changed") : outcome.lines())
+                    .forEach(line -> System.out.println("  " + line));
+            outcome.unproved()
+                    .forEach((claim, reason) -> System.out.println("  not proved: " + claim + ", because " + reason));
+        }
+        if (!isAbandoned && !proof.hasRefinement()) {
+            isAbandoned = true;
+            System.out.println(FailedVariant.FIXED_VOTERS);
+            code = mayOmitRefinement || SpecProving.RAFT.equals(module) ? code : ExitCode.worse(code, ExitCode.FAILED);
+        }
+        Path target = keep;
+        if (target != null) {
+            variant.keep(target);
+            System.out.println("The spec and its proof are in " + target + ".");
+        } else if (outcome != null) {
+            System.out.println("To check this proof again without a search, save it with --keep DIR.");
+        }
+        return code;
+    }
+
+    /** @param verdicts those of the obligations, if they are solved already */
+    private int runTranslated(String name, SpecProving proving, @Nullable List<ProofVerdict> verdicts)
+            throws IOException, InterruptedException {
         List<Obligation> obligations = isSolving() ? proving.obligations() : proving.requireComplete();
-        int code = output(name, proving.proof().statement(), obligations) ? prove(name, proving) : ExitCode.OK;
+        int code =
+                output(name, proving.proof().statement(), obligations) ? prove(name, proving, verdicts) : ExitCode.OK;
         String leftOut = proving.leftOut();
         return leftOut == null || isAbandoned ? code : abandon(leftOut);
     }
@@ -315,7 +427,7 @@ final class ProveCommand implements Callable<Integer> {
         return ExitCode.USAGE;
     }
 
-    private int runCode(Path spec) throws IOException, InterruptedException {
+    private int runCode() throws IOException, InterruptedException {
         if (action != null || (conjunct != null && seenClaims.contains(conjunct) && !CoreSources.hasJavac())) {
             return ExitCode.OK;
         }
@@ -431,30 +543,40 @@ final class ProveCommand implements Callable<Integer> {
         return new Prover(threads == null ? ProofMemory.solvers() : threads, limit, seed, reuse.cache());
     }
 
-    private int prove(String spec, SpecProving proving) throws IOException, InterruptedException {
+    private int prove(String name, SpecProving proving, @Nullable List<ProofVerdict> solved)
+            throws IOException, InterruptedException {
         Proof proof = proving.proof();
         List<Obligation> obligations = proving.obligations();
         ProgressLine line = new ProgressLine();
         AtomicInteger done = new AtomicInteger();
         long start = System.nanoTime();
-        List<ProofVerdict> verdicts = prover().prove(
-                        obligations,
-                        verdict -> line.show("%,d of %,d obligations", done.incrementAndGet(), obligations.size()));
+        List<ProofVerdict> verdicts = solved != null
+                ? solved
+                : prover().prove(
+                                obligations,
+                                verdict -> line.show(
+                                        "%,d of %,d obligations", done.incrementAndGet(), obligations.size()));
         line.clear();
         reuse.count(verdicts);
         ProofTable.lines(verdicts).forEach(System.out::println);
-        proof.found().forEach((name, entry) -> {
+        proof.found().forEach((claim, entry) -> {
             if (entry.isComplete()) {
-                System.out.println("\nthe search found the missing facts for " + name + ": it uses " + entry.uses());
+                System.out.println("\nthe search found the missing facts for " + claim + ": it uses " + entry.uses());
             }
         });
-        boolean isRefuted = explain(spec, proving, verdicts);
-        System.out.printf(Locale.ROOT, "%n%s, %.1f s%n%n", summary(verdicts, limit), (System.nanoTime() - start) / 1e9);
+        boolean isRefuted = explain(name, proving, verdicts);
+        System.out.printf(
+                Locale.ROOT,
+                "%n%s, %.1f s%n%n",
+                summary(verdicts, limit),
+                solved != null
+                        ? solved.stream().mapToDouble(ProofVerdict::seconds).sum()
+                        : (System.nanoTime() - start) / 1e9);
         return isRefuted ? ExitCode.FAILED : exitCode(verdicts);
     }
 
     /** Explains the unproved claims, if any. Returns whether a random walk refutes the spec. */
-    private boolean explain(String spec, SpecProving proving, List<ProofVerdict> verdicts) throws IOException {
+    private boolean explain(String name, SpecProving proving, List<ProofVerdict> verdicts) throws IOException {
         Proof proof = proving.proof();
         List<String> unproved = verdicts.stream()
                 .filter(verdict -> !verdict.isProved())
@@ -462,16 +584,15 @@ final class ProveCommand implements Callable<Integer> {
                 .distinct()
                 .toList();
         failed.addAll(unproved);
-        if (spec.equals(SpecProving.RAFT) && (!unproved.isEmpty() || (proving.leftOut() != null && isWhole()))) {
-            FailedVariant variant = FailedVariant.of(proof, unproved, isWhole(), servers);
-            UnprovedClaims.explain(
-                    proof, verdicts, failed, variant.isRefuted() && conjunct == null, System.out::println);
+        if (name.equals(SpecProving.RAFT) && (!unproved.isEmpty() || (proving.leftOut() != null && isWhole()))) {
+            UnprovedClaims.explain(proof, verdicts, failed, false, System.out::println);
             System.out.println();
+            FailedVariant variant = FailedVariant.of(proof, unproved, isWhole(), servers);
             variant.lines().forEach(System.out::println);
             isAbandoned = variant.isRefuted();
             return variant.isRefuted();
         }
-        boolean isRefuted = spec.startsWith("Cluster")
+        boolean isRefuted = name.startsWith("Cluster")
                 && UnprovedClaims.refuteCluster(SpecFiles.in(proof.folder()), verdicts, System.out::println);
         UnprovedClaims.explain(proof, verdicts, failed, isRefuted, System.out::println);
         return isRefuted;

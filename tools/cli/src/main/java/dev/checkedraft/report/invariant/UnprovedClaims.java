@@ -71,22 +71,58 @@ public final class UnprovedClaims {
             if (isRefuted) {
                 continue;
             }
-            Obligation first = group.get(0).obligation();
-            List<String> lines = new ArrayList<>(diagnosis.text(first.claim()));
-            if (first.isOfConsistency() || SPEC_ADVICE.containsKey(first.claim())) {
-                lines.add(SPEC_ADVICE.getOrDefault(first.claim(), group.get(0).reason()));
-            } else if (first.situation() instanceof Situation.InitialState) {
-                lines.add("Could not prove that it holds in the initial state.");
-            } else if (diagnosed++ < MAX_DIAGNOSED) {
-                Diagnosis.Finding finding = diagnosis.of(
-                        group.stream().map(ProofVerdict::obligation).toList(), verdicts, failedElsewhere);
-                lines.addAll(finding == null ? List.of() : describe(finding, first));
-            } else {
-                lines.add("For details, add --conjunct " + first.claim()
-                        + (first.action().isEmpty() ? "" : " --action " + first.action()) + ".");
-            }
-            lines.forEach(line -> out.accept(line.isEmpty() ? "" : "  " + line));
+            boolean isOfClaim = !isAboutSpec(group.getFirst().obligation());
+            explain(diagnosis, group, verdicts, failedElsewhere, !isOfClaim || diagnosed++ < MAX_DIAGNOSED, out);
         }
+    }
+
+    /** Explains the failure of one claim for one action, if it has failed. */
+    public static void explainOne(
+            Proof proof, List<ProofVerdict> verdicts, String claim, String action, Consumer<String> out)
+            throws IOException {
+        List<ProofVerdict> group = verdicts.stream()
+                .filter(verdict -> !verdict.isProved()
+                        && verdict.obligation().claim().equals(claim)
+                        && verdict.obligation().action().equals(action))
+                .toList();
+        if (!group.isEmpty()) {
+            out.accept("");
+            out.accept("open: " + group.getFirst().obligation());
+            explain(proof.diagnosis(), group, verdicts, Set.of(), true, out);
+        }
+    }
+
+    /** Whether a failure has a fixed explanation, and needs no diagnosis. */
+    private static boolean isAboutSpec(Obligation obligation) {
+        return obligation.isOfConsistency()
+                || SPEC_ADVICE.containsKey(obligation.claim())
+                || obligation.situation() instanceof Situation.InitialState;
+    }
+
+    /** @param group the failures of one claim for one action */
+    private static void explain(
+            Diagnosis diagnosis,
+            List<ProofVerdict> group,
+            List<ProofVerdict> verdicts,
+            Set<String> failedElsewhere,
+            boolean isDiagnosed,
+            Consumer<String> out)
+            throws IOException {
+        Obligation first = group.get(0).obligation();
+        List<String> lines = new ArrayList<>(diagnosis.text(first.claim()));
+        if (first.isOfConsistency() || SPEC_ADVICE.containsKey(first.claim())) {
+            lines.add(SPEC_ADVICE.getOrDefault(first.claim(), group.get(0).reason()));
+        } else if (first.situation() instanceof Situation.InitialState) {
+            lines.add("Could not prove that it holds in the initial state.");
+        } else if (isDiagnosed) {
+            Diagnosis.Finding finding =
+                    diagnosis.of(group.stream().map(ProofVerdict::obligation).toList(), verdicts, failedElsewhere);
+            lines.addAll(finding == null ? List.of() : describe(finding, first));
+        } else {
+            lines.add("For details, add --conjunct " + first.claim()
+                    + (first.action().isEmpty() ? "" : " --action " + first.action()) + ".");
+        }
+        lines.forEach(line -> out.accept(line.isEmpty() ? "" : "  " + line));
     }
 
     /**

@@ -14,6 +14,7 @@ import java.time.Duration;
 import java.util.ArrayList;
 import java.util.Collection;
 import java.util.List;
+import java.util.Set;
 import java.util.function.IntConsumer;
 
 /** Searches an edited Raft.tla or RaftMembership.tla for a run that violates its theorems. */
@@ -44,6 +45,8 @@ public final class VariantCheck {
                 throws IOException, InterruptedException;
 
         VariantReplay replay(PropertiesModule properties, VariantText text);
+
+        Set<String> violatedLemmas(PropertiesModule properties, VariantText text, List<String> lemmas, int steps);
     }
 
     /**
@@ -62,6 +65,25 @@ public final class VariantCheck {
             Search search = load(folder, hasLemmas ? ShippedNames.PROOF : walked.properties(), properties);
             VariantText text = VariantText.of(spec, walked, walked == WalkedSpec.RAFT);
             return account(search.run(properties, text, seed, steps, progress), walked, text.listed(), folder);
+        } catch (IllegalArgumentException e) {
+            throw new IOException(e.getMessage(), e);
+        } finally {
+            Cleanup.delete(folder);
+        }
+    }
+
+    /**
+     * The lemmas of the proof's module that are false, or have no value, in a state of some random walk of Raft.tla.
+     *
+     * @param lemmas the names of state predicates
+     * @throws IOException as for {@link #run}
+     */
+    public static Set<String> violatedLemmas(SpecFiles spec, List<String> lemmas, int steps) throws IOException {
+        Path folder = spec.copy().root();
+        try {
+            PropertiesModule properties = PropertiesModule.adapt(WalkedSpec.RAFT, spec.root(), folder);
+            return load(folder, ShippedNames.PROOF, properties)
+                    .violatedLemmas(properties, VariantText.of(spec, WalkedSpec.RAFT, false), lemmas, steps);
         } catch (IllegalArgumentException e) {
             throw new IOException(e.getMessage(), e);
         } finally {

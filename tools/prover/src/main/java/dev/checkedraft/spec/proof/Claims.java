@@ -217,6 +217,10 @@ final class Claims {
         return checked(plan.with(plan.refinements(), claims));
     }
 
+    Claims with(Workbench.Keys keys) {
+        return new Claims(this, plan.with(keys));
+    }
+
     Claims with(Refinement entry) {
         return checked(plan.with(List.of(entry), plan.claims()));
     }

@@ -13,6 +13,7 @@ import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
+import java.util.function.BinaryOperator;
 import java.util.stream.Stream;
 import org.checkerframework.checker.nullness.qual.Nullable;
 
@@ -152,6 +153,35 @@ record Plan(
                 retry,
                 otherRefinements,
                 otherClaims);
+    }
+
+    /** A copy of this plan with these changes of its keys. */
+    Plan with(Workbench.Keys keys) {
+        BinaryOperator<List<String>> join = (own, more) -> Stream.concat(own.stream(), more.stream())
+                .distinct()
+                .filter(fact -> !keys.dropped().contains(Claims.stateOf(fact)))
+                .toList();
+        return new Plan(
+                inherits,
+                module,
+                init,
+                next,
+                history,
+                actions,
+                Lists.join(assumptions, keys.assumptions()),
+                kinds,
+                named,
+                closed,
+                join.apply(unreachable, keys.unreachable()),
+                union(impossible, Set.copyOf(keys.impossible())),
+                join.apply(defined, keys.defined()),
+                join.apply(definedAfter, List.of()),
+                total,
+                offered,
+                reserved,
+                retry,
+                refinements,
+                claims);
     }
 
     /** The number of the first retry that may use a fact; 0 if the fact is not reserved. */

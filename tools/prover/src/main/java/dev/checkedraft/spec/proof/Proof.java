@@ -255,6 +255,11 @@ public final class Proof {
                 .orElse("");
     }
 
+    /** Whether the plan claims that the spec refines another. */
+    public boolean hasRefinement() {
+        return !plan.refinements().isEmpty();
+    }
+
     /** The names of the claims, in the order of the plan. */
     public List<String> claims() {
         return plan.claims().stream().map(Claim::name).toList();

@@ -116,12 +116,35 @@ public record Prover(
      */
     public List<ProofVerdict> prove(List<Obligation> obligations, Consumer<ProofVerdict> seen)
             throws InterruptedException {
+        return prove(obligations, Patience.ALL, seen);
+    }
+
+    /**
+     * Like {@link #prove(List, Consumer)}, for a caller that goes on to repair what fails. Each obligation gets one attempt with a part of
+     * the limit, so a failure does not show that the obligation is beyond this prover.
+     */
+    public List<ProofVerdict> proveQuickly(List<Obligation> obligations, Consumer<ProofVerdict> seen)
+            throws InterruptedException {
+        return prove(obligations, Patience.QUICK, seen);
+    }
+
+    /** How long to go on with obligations that are not proved. */
+    private enum Patience {
+        ALL,
+        /** A group ends at the first obligation that reaches the limit. */
+        UNTIL_LIMIT,
+        /** An obligation gets only the limit of a group, and no retry. */
+        QUICK
+    }
+
+    private List<ProofVerdict> prove(List<Obligation> obligations, Patience patience, Consumer<ProofVerdict> seen)
+            throws InterruptedException {
         Object lock = new Object();
         return inThreads(batches(obligations), batch -> {
             List<ProofVerdict> verdicts = new ArrayList<>();
             try (RepeatableContext context = new RepeatableContext()) {
                 for (List<Obligation> group : batch) {
-                    List<ProofVerdict> some = prove(group, context, false);
+                    List<ProofVerdict> some = prove(group, context, patience);
                     verdicts.addAll(some);
                     synchronized (lock) {
                         some.forEach(seen);
@@ -151,7 +174,7 @@ public record Prover(
     private List<ProofVerdict> firstFailures(List<List<Obligation>> batch) {
         try (RepeatableContext context = new RepeatableContext()) {
             for (List<Obligation> group : batch) {
-                List<ProofVerdict> failures = prove(group, context, true).stream()
+                List<ProofVerdict> failures = prove(group, context, Patience.UNTIL_LIMIT).stream()
                         .filter(verdict -> !verdict.isProved())
                         .toList();
                 if (!failures.isEmpty()) {
@@ -208,7 +231,7 @@ public record Prover(
         try (RepeatableContext context = new RepeatableContext()) {
             for (List<Obligation> group :
                     batches(obligations).stream().flatMap(List::stream).toList()) {
-                verdicts.addAll(prove(group, context, true));
+                verdicts.addAll(prove(group, context, Patience.UNTIL_LIMIT));
                 if (verdicts.getLast().result() == Result.LIMIT) {
                     break;
                 }
@@ -236,26 +259,28 @@ public record Prover(
         return batches;
     }
 
-    private List<ProofVerdict> prove(List<Obligation> group, RepeatableContext context, boolean untilLimit) {
+    private List<ProofVerdict> prove(List<Obligation> group, RepeatableContext context, Patience patience) {
         return cache == null
-                ? solve(group, context, untilLimit)
-                : cache.prove(group, limit, seed, () -> solve(group, context, untilLimit));
+                ? solve(group, context, patience)
+                : cache.prove(group, limit, seed, () -> solve(group, context, patience));
     }
 
     /**
      * Discharges a group of obligations. Those that the group's shared solver does not prove are retried separately.
      */
-    private List<ProofVerdict> solve(List<Obligation> group, RepeatableContext context, boolean untilLimit) {
+    private List<ProofVerdict> solve(List<Obligation> group, RepeatableContext context, Patience patience) {
         Map<Integer, ProofVerdict> proved = group.size() > 1 ? proveTogether(group, context) : Map.of();
         List<ProofVerdict> verdicts = new ArrayList<>();
         for (Obligation obligation : group) {
             ProofVerdict verdict = proved.get(verdicts.size());
             if (verdict == null) {
-                verdict = prove(obligation, context);
+                boolean isQuick = patience == Patience.QUICK && !obligation.isOfConsistency();
+                verdict = (isQuick ? new Prover(1, Math.max(1, limit / GROUP_LIMIT_DIVISOR), seed) : this)
+                        .prove(obligation, context);
             }
             boolean isDecided = verdict.isProved() || verdict.result() == Result.CONTRADICTION;
-            verdicts.add(isDecided ? verdict : retry(obligation, verdict));
-            if (untilLimit && verdicts.getLast().result() == Result.LIMIT) {
+            verdicts.add(isDecided || patience == Patience.QUICK ? verdict : retry(obligation, verdict));
+            if (patience == Patience.UNTIL_LIMIT && verdicts.getLast().result() == Result.LIMIT) {
                 break;
             }
         }

@@ -9,7 +9,9 @@ import dev.checkedraft.spec.variant.VariantVerdict;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.time.Duration;
+import java.util.List;
 import java.util.Random;
+import java.util.Set;
 import java.util.SplittableRandom;
 import java.util.function.IntConsumer;
 import tlc2.tool.impl.ChoosingTool;
@@ -37,6 +39,13 @@ public final class VariantSearch implements VariantCheck.Search {
             throws IOException, InterruptedException {
         Variant variant = Variant.of(new LoadedSpec(tool, properties), text, randomOf(1), 1);
         return new Report(variant, new BoundedCheck(variant, folder, limit, progress).search()).verdict();
+    }
+
+    @Override
+    public Set<String> violatedLemmas(PropertiesModule properties, VariantText text, List<String> lemmas, int steps) {
+        Random random = randomOf(1);
+        Variant variant = Variant.of(new LoadedSpec(tool, properties), text, random, 2);
+        return LemmaFilter.violated(variant, Walks.of(variant, random).sample(steps), lemmas);
     }
 
     private static Random randomOf(long seed) {

@@ -10,6 +10,7 @@ import java.util.List;
 import java.util.Locale;
 import java.util.Map;
 import java.util.Random;
+import java.util.function.Consumer;
 import java.util.function.IntConsumer;
 import java.util.stream.Collectors;
 import org.checkerframework.checker.nullness.qual.Nullable;
@@ -54,6 +55,9 @@ final class Walks {
     private final List<Integer> sizes;
 
     private final Map<Integer, Archive> archives = new HashMap<>();
+    /** Receives the run at the end of each walk. */
+    private Consumer<Run> walked = _ -> {};
+
     private int steps;
 
     /** The number of steps that were not follow-ups. */
@@ -104,11 +108,23 @@ final class Walks {
             Run from = chooseStart(size, archive);
             if (from != null) {
                 boolean withLemmas = walk % LEMMA_INTERVAL == 0;
-                checkProof(walk(from, archive, allowed(limit), withLemmas), archive, withLemmas);
+                Run end = walk(from, archive, allowed(limit), withLemmas);
+                checkProof(end, archive, withLemmas);
+                walked.accept(end);
             }
             progress.accept(steps);
         }
         return new Report.Extent(false, steps, mostCommitted, disjuncts, describe(seed));
+    }
+
+    /** The runs at the ends of the walks of a search, except those that are too long for the proof's lemmas. */
+    List<Run> sample(int limit) {
+        List<Run> runs = new ArrayList<>();
+        walked = runs::add;
+        search(1, limit, _ -> {});
+        return runs.stream()
+                .filter(run -> run.notes.inputs() <= LONGEST_FOR_PROOF && run.canContinue())
+                .toList();
     }
 
     /** An archived run, or sometimes a new initial state; null if none is found. */

@@ -15,7 +15,7 @@ public final class Lists {
         return all;
     }
 
-    public static <T extends Term> List<T> without(Collection<T> all, T one) {
+    public static <T extends Object> List<T> without(Collection<T> all, T one) {
         return all.stream().filter(other -> !one.equals(other)).toList();
     }
 
