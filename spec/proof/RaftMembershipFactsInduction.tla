@@ -40,6 +40,7 @@ THEOREM ProofSpec =>
           /\ Facts!SuccessIsKept /\ Facts!TermLogsHaveNoOps /\ Facts!LogsHaveNoOps /\ Facts!CommitIsKept
           /\ Facts!SentCommitIsKept /\ LeaderStoresAll /\ LeaderVotedForItself /\ ChangesOverlap /\ VoterSetsAreNotEmpty
           /\ Facts!EntryHasLeader /\ Facts!LogsAreSorted /\ Facts!SentEntriesAreCreated /\ Facts!AskedEntryIsCreated
-          /\ Facts!AskerVotedForItself /\ Facts!SenderKeepsCommit /\ Facts!SentCommitIsKnown /\ Facts!OwnCommitIsKnown)
+          /\ Facts!AskerVotedForItself /\ Facts!SenderKeepsCommit /\ Facts!SentCommitIsKnown /\ Facts!OwnCommitIsKnown
+          /\ Facts!MatchedCommitIsHeld)
     /\ Facts!CommittedCopyIsKept /\ Facts!OwnCommitIsKept /\ Facts!LeaderLogGrows /\ Facts!WinnerHasCommitted
 =============================================================================

@@ -48,6 +48,15 @@ class ValidateInvariantTest {
     }
 
     @Test
+    void stringsAreQuotedAsWritten() throws IOException {
+        CommandRun run = validate(
+                ALONE, "\\A k \\in DOMAIN log[\"Nil\"] : log[\"Nil\"][k].value = \"café\"", 1, ".value = \"café\"");
+        assertFalse(run.out().contains("caf?"), run.out());
+        validate("\\A i \\in Server : i # \"cafè\" /\\ Len(log[i]) = \"café\"", 2, "\"café\" is a string");
+        validate("\\A i \\in Server \"café\"", 2, "Encountered \"\"café\"\"");
+    }
+
+    @Test
     void holds() throws IOException {
         validate("OneLeaderPerTerm", 0, "Formula holds after every event");
     }

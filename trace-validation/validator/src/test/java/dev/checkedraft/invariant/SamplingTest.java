@@ -16,6 +16,7 @@ import java.util.Map;
 import java.util.Set;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.ValueSource;
 
 /** A search for counterexamples may skip evaluations. A check that says that a formula holds never does. */
@@ -56,6 +57,44 @@ class SamplingTest {
         FormulaMonitor monitor = search.monitor(List.of("F"), ELECTION.setup().traceHeader(Map.of()), null);
         RunOutcome.of(ELECTION, monitor);
         assertNotNull(monitor.watches().get(0).failure());
+    }
+
+    @Test
+    void aRunIsSampledOnceItHasUsedUpItsWork() throws IOException {
+        RunSearch search = search("F == \\A k \\in 1..200 : \\A i \\in Server : currentTerm[i] + k > 0");
+        long whole = search.electionRun(1, 5, List.of("F"), null).work();
+        long limited = search.samplingAfter(whole / 10)
+                .electionRun(1, 5, List.of("F"), null)
+                .work();
+        assertTrue(whole / 10 < limited && limited < whole / 2, limited + " of " + whole);
+    }
+
+    /** The first three are false after the election, and the last two are true. */
+    @ParameterizedTest
+    @CsvSource(delimiter = ';', textBlock = """
+            \\A a, b \\in messages : a.type = "RequestVoteResponse" /\\ a.voteGranted => ~(b.to = a.from); true
+            ~\\E i \\in Server : \\E m \\in messages : role[i] = Leader /\\ (m.term = 7 \\/ m.to = i); true
+            \\A m \\in messages : LET j == m.to IN \\E r \\in messages : r.from = j; true
+            \\A a, b \\in messages : a.term = b.term \\/ a.voteGranted; false
+            \\A i \\in Server : \\A m \\in messages : m.from = i => \\E j \\in Server : m.to = j; false
+            """)
+    void samplingFindsTheSameLastingViolationsAmongMessages(String text, boolean isFalse) throws IOException {
+        RunSearch search = search("F == " + text);
+        assertEquals(isFalse, election(search.sampling()).failing().containsKey("F"));
+    }
+
+    @Test
+    void samplingSkipsThePairsOfMessagesIfTheConclusionHolds() throws IOException {
+        String text = "F == \\A i \\in Server : \\A a, b \\in messages : a.term = b.term => ";
+        long unpruned = search(text + "a.term >= b.term")
+                .sampling()
+                .electionRun(1, 9, List.of("F"), null)
+                .work();
+        long pruned = search(text + "currentTerm[i] >= 0")
+                .sampling()
+                .electionRun(1, 9, List.of("F"), null)
+                .work();
+        assertTrue(5 * pruned < unpruned, pruned + " of " + unpruned);
     }
 
     @Test

@@ -91,10 +91,7 @@ final class FormulaAnswers {
             return alone;
         }
         line.show("proving");
-        String gap = Prover.missing();
-        if (gap == null && isEdited) {
-            gap = FormulaProof.gapInBase(formulas, retry);
-        }
+        String gap = whyNoProof(retry);
         if (gap != null) {
             noProof = gap;
             return alone;
@@ -105,6 +102,24 @@ final class FormulaAnswers {
         }
         attempts.putAll(alone);
         return alone;
+    }
+
+    /** Why this attempt at a proof cannot be made; null if the solver is available and the spec's facts are proved. */
+    private @Nullable String whyNoProof(int retry) throws InterruptedException {
+        String missing = Prover.missing();
+        if (missing != null || !isEdited) {
+            return missing;
+        }
+        try {
+            return FormulaProof.gapInBase(formulas, retry);
+        } catch (IOException | IllegalArgumentException e) {
+            return "the lemmas in the folder proof do not fit the edited spec (" + e.getMessage() + ")";
+        }
+    }
+
+    /** The number of retries after the first proof attempt; 0 if that was not made, since the plan may be unreadable. */
+    int retries() throws IOException {
+        return lastRetry < 0 ? 0 : FormulaProof.retries(formulas);
     }
 
     /**

@@ -18,7 +18,8 @@ import org.checkerframework.checker.nullness.qual.Nullable;
 final class FormulaRuns {
     /**
      * The number of runs before the proof attempt. They refute most false formulas faster than the prover would give up. Only
-     * these runs evaluate the formula after every step, and a costly formula gets fewer of them.
+     * these runs evaluate the formula after every step, and a costly formula gets fewer of them. The run that
+     * uses up {@link #FIRST_WORK} is sampled from there on, or it could use up the later stages too.
      */
     private static final int FIRST_RUNS = 200;
 
@@ -118,7 +119,7 @@ final class FormulaRuns {
             line.show("%s: %,d random runs", name, made);
             boolean isFirst = ++made <= FIRST_RUNS && work < FIRST_WORK;
             firstRuns += isFirst ? 1 : 0;
-            RunSearch search = isFirst ? core : sampling;
+            RunSearch search = isFirst ? core.samplingAfter(FIRST_WORK - work) : sampling;
             Set<Place> premises = isFirst ? met : null;
             boolean hasFaults = faultRunWork * faultRunShare <= work;
             RunSearch.Outcome outcome = hasFaults

@@ -36,7 +36,8 @@ import org.checkerframework.checker.nullness.qual.Nullable;
 /**
  * Proves or refutes a user's formulas, trying the cheapest method first: a few random runs, the prover, more runs, the
  * prover's retries, the remaining runs, TLC, and finally a search for a counterexample to induction. Each method gets only
- * the formulas that have no answer yet. Every formula gets as much effort as it would alone, and its proof may also use the
+ * the formulas that have no answer yet. On an edited spec, {@link EditedSpecWalks} follow the first and the last runs.
+ * Every formula gets as much effort as it would alone, and its proof may also use the
  * other formulas.
  */
 public final class InvariantSearch {
@@ -47,6 +48,10 @@ public final class InvariantSearch {
     private final RunSearch core;
     private final ProgressLine line = new ProgressLine();
     private final FormulaAnswers answers;
+    private final EditedSpecWalks walks;
+
+    /** Whether the spec's actions may differ from those of the core, so that the spec itself is searched by random walks. */
+    private final boolean needsWalks;
 
     private final Map<String, FormulaRuns> runs = new HashMap<>();
 
@@ -74,22 +79,27 @@ public final class InvariantSearch {
         this.substitutes = Substitutes.of(formulas.files());
         boolean isEdited = !isBuiltIn || !substitutes.isValid(formulas.spec() + "-proof");
         this.answers = new FormulaAnswers(formulas, isEdited, line, listener);
+        this.walks = new EditedSpecWalks(formulas, answers, line);
+        this.needsWalks =
+                !isBuiltIn || !substitutes.isValid(formulas.isOfMembers() ? "membership-actions" : "raft-actions");
         this.core = new RunSearch(formulas);
     }
 
     /** The answers, in the order of the formulas. */
     public List<FormulaAnswer> answers() throws IOException, InterruptedException {
         run(FormulaRuns::runFirst);
+        walks.walkFirst(walkable());
         Map<String, FormulaProof> alone = new HashMap<>(answers.proveEachAlone(0, this::premisesNeverMet));
         answers.proveTogether(0, this::premisesNeverMet);
         List<String> tried = answers.unanswered();
         run(FormulaRuns::runMore);
-        int retries = FormulaProof.retries(formulas);
+        int retries = answers.retries();
         for (int retry = 1; retry <= retries; retry++) {
             alone.putAll(answers.proveEachAlone(retry, this::premisesNeverMet));
             answers.proveTogether(retry, this::premisesNeverMet);
         }
         run(FormulaRuns::runRemaining);
+        walks.walkAll(walkable());
         checkModels();
         for (String name : evaluable()) {
             refuteFromInitialState(name, alone.get(name));
@@ -130,6 +140,10 @@ public final class InvariantSearch {
         return answers.unanswered().stream()
                 .filter(name -> runs(name).failing() == null)
                 .toList();
+    }
+
+    private List<String> walkable() {
+        return needsWalks ? evaluable() : List.of();
     }
 
     // ----------------------------------------------------------------------------------------------------------
@@ -194,11 +208,6 @@ public final class InvariantSearch {
             FormulaModel model = FormulaModel.of(formulas, name, substitutes);
             if (model != null) {
                 byModel.computeIfAbsent(model, first -> new ArrayList<>()).add(name);
-            } else if (!substitutes.isValid(formulas.isOfMembers() ? "membership-actions" : "raft-actions")) {
-                tlcNotes.put(
-                        name,
-                        List.of(
-                                "No TLC model describes the edited spec. To search for a counterexample, add the formula to its THEOREM and run `raft check hunt`."));
             }
         }
         for (Map.Entry<FormulaModel, List<String>> group : byModel.entrySet()) {
@@ -271,6 +280,7 @@ public final class InvariantSearch {
             return withoutValue(noValue);
         }
         List<String> details = new ArrayList<>(runs(name).summary());
+        details.addAll(walks.summary(name));
         details.addAll(tlcNotes.getOrDefault(name, List.of()));
         FormulaProof proof = answers.stuck(name);
         if (proof != null) {

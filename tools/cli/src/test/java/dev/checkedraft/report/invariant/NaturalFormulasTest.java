@@ -130,6 +130,21 @@ class NaturalFormulasTest {
         assertTrue(first.made() < 200, first.summary()::toString);
     }
 
+    /** Evaluating this after every step of one run of a large cluster costs more than the whole budget. */
+    @Test
+    @Tag("long") // searches
+    void costlyFormulaAboutABriefStateIsRefuted() throws IOException {
+        FormulaRuns runs = runs(new RunSearch(parse("""
+                Split == \\A i \\in Server : \\A m, r \\in messages :
+                    (/\\ m.type = "RequestVoteResponse" /\\ r.type = "RequestVoteResponse" /\\ m.to = i /\\ r.to = i
+                     /\\ m.term = currentTerm[i] /\\ r.term = m.term /\\ m.voteGranted /\\ ~r.voteGranted)
+                        => ~(role[i] = Candidate /\\ Cardinality(votesRefused[i]) = 3 /\\ Cardinality(votesGranted[i]) = 4)
+                """)), "Split", 0);
+        runs.runFirst();
+        runs.runRemaining();
+        assertNotNull(runs.failing(), runs.summary()::toString);
+    }
+
     /** Without sampling, the whole budget would give less than ten times the runs of the first stage. */
     @Test
     @Tag("long") // uses up the budget

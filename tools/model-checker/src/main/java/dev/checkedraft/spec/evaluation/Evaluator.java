@@ -29,6 +29,9 @@ public interface Evaluator {
     /** Makes the string literal at this place in the module evaluate to another value, such as a model value. */
     void replaceString(Place place, TlaValue value);
 
+    /** Makes reports quote the modules in this folder, which have the same layout as the loaded modules of their names. */
+    void quoteFrom(Path folder);
+
     /** The outermost {@link Premise}s of a formula that are not in {@code met}, which {@link State#premises} fills. */
     List<Premise> premisesBesides(String formula, Set<Place> met);
 

@@ -53,6 +53,12 @@ public interface State {
     FailingPart failure(String formula);
 
     /**
+     * Whether the formula with this name may be false in this state. This is often much faster than {@link #failure}, but it
+     * can overlook that the formula is undefined.
+     */
+    boolean mayFail(String formula);
+
+    /**
      * Why a formula such as {@code A} or {@code [][A]_v} fails on the step from this state to {@code after}; null if it
      * holds.
      */

@@ -52,7 +52,9 @@ import util.UniqueString;
 /** The implementation of {@link Evaluator}, which runs only in an {@link Evaluator.Loader}. */
 public final class TlcEvaluator implements Evaluator {
     private final ChoosingTool tool;
-    private final SourceText sources;
+    private final Path folder;
+    private final TlcScreen screen;
+    private SourceText sources;
     private final Map<String, OpDeclNode> variables = new LinkedHashMap<>();
     private final Map<String, OpDefNode> definitions = new HashMap<>();
 
@@ -69,6 +71,8 @@ public final class TlcEvaluator implements Evaluator {
     public TlcEvaluator(Path folder, String module, Path config) {
         tool = load(folder, module, config);
         tool.delegateChoices();
+        screen = new TlcScreen(tool);
+        this.folder = folder;
         sources = new SourceText(List.of(folder));
         for (OpDeclNode variable : tool.getRootModule().getVariableDecls()) {
             variables.put(variable.getName().toString(), variable);
@@ -133,6 +137,13 @@ public final class TlcEvaluator implements Evaluator {
             replaceString(definition, place, value, seen);
         }
         Nodes.children(node).forEach(part -> replaceString(part, place, value, seen));
+    }
+
+    @Override
+    public void quoteFrom(Path written) {
+        synchronized (tool) {
+            sources = new SourceText(List.of(written, folder));
+        }
     }
 
     @Override
@@ -312,6 +323,14 @@ public final class TlcEvaluator implements Evaluator {
                 current = constants;
             }
             return new TlcFormulas(tool, sources, state, after);
+        }
+
+        @Override
+        public boolean mayFail(String formula) {
+            synchronized (tool) {
+                formulas(TLCState.Empty);
+                return screen.mayFail(body(formula), state);
+            }
         }
 
         @Override

@@ -4,6 +4,7 @@ import dev.checkedraft.spec.syntax.ParsedModules;
 import dev.checkedraft.spec.syntax.SpecTree;
 import java.io.IOException;
 import java.nio.file.Files;
+import java.nio.file.NoSuchFileException;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.LinkedHashSet;
@@ -29,12 +30,13 @@ final class FormulaModule {
     static final String CLUSTER = "Cluster";
     private static final String CLUSTER_PROPERTIES = "ClusterProperties";
 
+    private static final String PROPERTIES = "RaftProperties";
+
     /** The module with the history variables and the proof's operators. */
     private static final String PROOF = "RaftInduction";
 
     /** The built-in modules that the text may extend. Their names are available even if it does not. */
-    private static final List<String> OFFERED =
-            List.of(RAFT, MEMBERS, "RaftProperties", PROOF, CLUSTER, CLUSTER_PROPERTIES);
+    private static final List<String> OFFERED = List.of(RAFT, MEMBERS, PROPERTIES, PROOF, CLUSTER, CLUSTER_PROPERTIES);
 
     static final List<String> STANDARD = List.of("Naturals", "Integers", "Sequences", "FiniteSets", "TLC");
 
@@ -53,6 +55,7 @@ final class FormulaModule {
     private final Set<String> extended = new LinkedHashSet<>();
     private final List<String> added = new ArrayList<>();
     private final ParsedModules modules;
+    private final Set<String> unfit = new LinkedHashSet<>();
 
     /**
      * @param isOfMembers whether to extend RaftMembership.tla even if the text does not
@@ -115,10 +118,41 @@ final class FormulaModule {
         if (!STANDARD.containsAll(text.extended()) || !Files.exists(folder.resolve(CLUSTER_PROPERTIES + ".tla"))) {
             return false;
         }
-        SpecTree proof = modules.tree(PROOF);
+        SpecTree proof = modules.tree(offeredModule());
         List<String> others =
                 unknown.stream().filter(name -> !proof.knows(name)).toList();
-        return !others.isEmpty() && others.stream().anyMatch(modules.tree(CLUSTER_PROPERTIES)::knows);
+        return !others.isEmpty()
+                && parses(CLUSTER_PROPERTIES)
+                && others.stream().anyMatch(modules.tree(CLUSTER_PROPERTIES)::knows);
+    }
+
+    /** The largest module about Raft.tla that parses. An edit of Raft.tla may declare a name that the others have too. */
+    private String offeredModule() throws IOException {
+        if (parses(PROOF)) {
+            return PROOF;
+        }
+        return parses(PROPERTIES) ? PROPERTIES : RAFT;
+    }
+
+    private boolean parses(String module) throws IOException {
+        if (!unfit.contains(module)) {
+            try {
+                modules.tree(module);
+            } catch (SpecTree.Unreadable | NoSuchFileException e) {
+                unfit.add(module);
+            }
+        }
+        return !unfit.contains(module);
+    }
+
+    /** The modules whose names were not offered to the text, because they are missing or do not parse with the spec. */
+    Set<String> unfit() {
+        return unfit;
+    }
+
+    /** Whether the text is about a module that builds on Raft.tla and does not parse, although Raft.tla does. */
+    boolean isSpecUnfit() throws IOException {
+        return !spec.equals(RAFT) && parses(RAFT) && !parses(spec);
     }
 
     /** Writes and parses the module. All generated text is on line 1, so the user's lines shift by one and columns not at all. */
@@ -192,7 +226,8 @@ final class FormulaModule {
     }
 
     private void defineForRaft(Set<String> names) throws IOException {
-        SpecTree proof = modules.tree(PROOF);
+        String module = offeredModule();
+        SpecTree proof = modules.tree(module);
         List<String> offered = names.stream().filter(proof::knows).toList();
         List<String> history = new ArrayList<>(proof.variables());
         history.removeAll(proof.variables(RAFT));
@@ -203,10 +238,11 @@ final class FormulaModule {
             added.add("VARIABLES " + String.join(", ", history));
         }
         // With membership changes, an entry's value may be a configuration.
-        added.add("Offered_ == INSTANCE " + (usesHistory ? PROOF : RAFT)
+        added.add("Offered_ == INSTANCE " + (usesHistory ? module : RAFT)
                 + (spec.equals(MEMBERS) ? " WITH Value <- Value \\cup Configurations" : ""));
         if (usesHistory) {
-            added.add(Formulas.HISTORY_NEXT + " == Offered_!HistoryNext /\\ Offered_!TermLogNext");
+            added.add(Formulas.HISTORY_NEXT + " == Offered_!HistoryNext"
+                    + (module.equals(PROOF) ? " /\\ Offered_!TermLogNext" : ""));
         }
         for (String name : offered) {
             if (proof.defines(name)) {

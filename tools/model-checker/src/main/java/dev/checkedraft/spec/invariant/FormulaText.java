@@ -1,5 +1,6 @@
 package dev.checkedraft.spec.invariant;
 
+import dev.checkedraft.spec.result.SourceText;
 import dev.checkedraft.spec.syntax.TlaText;
 import java.util.ArrayList;
 import java.util.List;
@@ -179,6 +180,50 @@ final class FormulaText {
             from += isEscape ? 2 : 1;
         }
         return string.toString();
+    }
+
+    /** Whether SANY gets a string with ? in place of some of its characters. */
+    boolean hasNonAsciiStrings() {
+        List<String> lines = ("\n" + body).lines().toList();
+        return !withWrittenStrings(lines).equals(lines);
+    }
+
+    /** Restores the non-ASCII characters of the strings in the generated module's lines. */
+    List<String> withWrittenStrings(List<String> module) {
+        List<String> restored = new ArrayList<>(module);
+        List<String> written = plain.text().lines().toList();
+        List<String> code = TlaText.code(plain.text()).lines().toList();
+        for (int k = 0; k < written.size() && k + 1 < module.size(); k++) {
+            StringBuilder line = new StringBuilder(module.get(k + 1));
+            for (Matcher string = STRING.matcher(code.get(k)); string.find() && string.end() <= line.length(); ) {
+                line.replace(string.start(), string.end(), written.get(k).substring(string.start(), string.end()));
+            }
+            restored.set(k + 1, line.toString());
+        }
+        return restored;
+    }
+
+    /** The user's text in a range of the generated module, on one line. */
+    String quoted(SourceText.Place range) {
+        return range.lineIn(withWrittenStrings(("\n" + body).lines().toList()));
+    }
+
+    /** Restores the string that a parser error quotes, if the error is at a string of the user's text. */
+    String withWrittenString(String error) {
+        Matcher place = PLACE.matcher(error);
+        if (!place.lookingAt() || place.group(2) == null) {
+            return error;
+        }
+        int line = Integer.parseInt(String.valueOf(place.group(1)));
+        int column = Integer.parseInt(String.valueOf(place.group(2)));
+        List<String> code = ("\n" + TlaText.code(body)).lines().toList();
+        for (Matcher string = STRING.matcher(line <= code.size() ? code.get(line - 1) : ""); string.find(); ) {
+            if (string.start() == column - 1) {
+                SourceText.Place range = new SourceText.Place(Formulas.MODULE, line, column, line, string.end());
+                return error.replace(range.lineIn(("\n" + body).lines().toList()), quoted(range));
+            }
+        }
+        return error;
     }
 
     /** Rewrites locations in a message from the generated module to the user's text. */

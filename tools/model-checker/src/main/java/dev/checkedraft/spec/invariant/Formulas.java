@@ -2,10 +2,13 @@ package dev.checkedraft.spec.invariant;
 
 import dev.checkedraft.spec.evaluation.Evaluator;
 import dev.checkedraft.spec.manifest.SpecFiles;
+import dev.checkedraft.spec.result.SourceText;
 import dev.checkedraft.spec.syntax.Nodes;
 import dev.checkedraft.spec.syntax.SpecTree;
 import dev.checkedraft.spec.syntax.TabAlignment;
 import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.HashMap;
@@ -115,7 +118,7 @@ public final class Formulas {
             SpecTree tree = module.read();
             return new Formulas(files, own, module.spec(), tree);
         } catch (SpecTree.Unreadable e) {
-            throw new IllegalArgumentException(ParserAdvice.of(e.output(), own, module.spec()), e);
+            throw new IllegalArgumentException(ParserAdvice.of(e.output(), own, module), e);
         } catch (IllegalArgumentException e) {
             throw new IllegalArgumentException(own.located(String.valueOf(e.getMessage())), e);
         } catch (StackOverflowError e) {
@@ -239,6 +242,12 @@ public final class Formulas {
         }
         Evaluator evaluator = Evaluator.of(files.root(), MODULE, "Init", "Next", constants);
         literals.forEach(literal -> evaluator.replaceString(literal.place(), literal.meaning()));
+        if (text.hasNonAsciiStrings()) {
+            Path written = Files.createDirectories(files.root().resolve("written"));
+            List<String> module = SourceText.lines(files.root().resolve(MODULE + ".tla"));
+            Files.write(written.resolve(MODULE + ".tla"), text.withWrittenStrings(module));
+            evaluator.quoteFrom(written);
+        }
         return evaluator;
     }
 }

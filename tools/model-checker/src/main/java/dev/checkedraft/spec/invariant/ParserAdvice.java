@@ -2,6 +2,7 @@ package dev.checkedraft.spec.invariant;
 
 import dev.checkedraft.spec.result.SourceText;
 import dev.checkedraft.spec.result.SyntaxErrorReader;
+import java.io.IOException;
 
 /** Turns what SANY says about a user's text into one line, with what to write instead. */
 final class ParserAdvice {
@@ -12,23 +13,37 @@ final class ParserAdvice {
 
     private ParserAdvice() {}
 
-    /** @param spec the module whose names the text may use */
-    static String of(String output, FormulaText text, String spec) {
+    /** @param module the module that was generated for the text */
+    static String of(String output, FormulaText text, FormulaModule module) throws IOException {
+        String spec = module.spec();
         String error = SyntaxErrorReader.first(output)
                 .filter(first -> !first.startsWith("Could not"))
                 .orElse(FILE + ": syntax error: check for unclosed comments and strings");
         if (error.matches("(?s)\\w+\\.tla:.*") && !error.startsWith(FILE)) {
             // The error is in an edited spec.
-            return error;
+            return module.isSpecUnfit()
+                    ? text.extension() + ": formulas about " + spec
+                            + ".tla cannot be checked until that module fits the" + " edited spec (" + error
+                            + "): adapt it, or write the formula about Raft.tla"
+                    : error;
         }
-        return text.located(advised(error, spec)).replace(FILE, text.source());
+        String advice =
+                text.located(advised(text.withWrittenString(error), spec)).replace(FILE, text.source());
+        return isUnknownName(error) && !module.unfit().isEmpty()
+                ? advice + ". It cannot use those of " + String.join(".tla or ", module.unfit())
+                        + ".tla, which the edited spec does not fit"
+                : advice;
+    }
+
+    private static boolean isUnknownName(String error) {
+        return error.contains("Unknown operator") || error.contains("Could not find declaration");
     }
 
     private static String advised(String error, String spec) {
         String plain = error.replaceAll(
                         ",? ?(at |in )?(block )?line \\d+, col \\d+ to line \\d+, col \\d+ of module \\w+", "")
                 .replaceFirst("[\\s.]*$", "");
-        if (error.contains("Unknown operator") || error.contains("Could not find declaration")) {
+        if (isUnknownName(error)) {
             return plain + ": bind it, as in \\A i \\in Server : ..., or define it. A formula can use the variables"
                     + (spec.equals(FormulaModule.CLUSTER) ? "" : RAFT_VARIABLES) + " and operators of " + spec + ".tla";
         } else if (error.contains("already defined")

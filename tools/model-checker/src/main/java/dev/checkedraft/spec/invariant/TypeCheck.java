@@ -179,6 +179,11 @@ final class TypeCheck {
                 && node.getLocation().beginLine() > 1;
     }
 
+    /** The source text of a node. In the user's text, strings have their non-ASCII characters. */
+    private String quoted(SemanticNode node) {
+        return isOwn(node) && text.hasNonAsciiStrings() ? text.quoted(Nodes.range(node)) : tree.text(node);
+    }
+
     private Type expect(SemanticNode node, Map<Integer, Object> scope, Type expected) {
         return fit(node, type(node, scope), expected);
     }
@@ -188,7 +193,7 @@ final class TypeCheck {
             SemanticNode at = isOwn(node) ? node : place;
             throw errorAt(
                     at,
-                    (isOwn(node) ? "" : "within " + tree.text(at) + ", ") + tree.text(node) + " is " + type + ", but "
+                    (isOwn(node) ? "" : "within " + quoted(at) + ", ") + quoted(node) + " is " + type + ", but "
                             + expected + " is expected here");
         }
         return expected;
@@ -234,8 +239,7 @@ final class TypeCheck {
             }
             case OpApplNode application -> application(application, scope);
             default ->
-                rejectUnlessInSpec(
-                        tree.text(node) + " is not supported: see the formula language in docs/INVARIANTS.md");
+                rejectUnlessInSpec(quoted(node) + " is not supported: see the formula language in docs/INVARIANTS.md");
         };
     }
 
@@ -381,7 +385,7 @@ final class TypeCheck {
                 fit(node, record, Type.record(Map.of())).field(string.getRep().toString());
         return field != null
                 ? field
-                : rejectUnlessInSpec(tree.text(node) + " has no field " + string.getRep() + ": it is " + record);
+                : rejectUnlessInSpec(quoted(node) + " has no field " + string.getRep() + ": it is " + record);
     }
 
     private Type applied(SemanticNode node, Type function, SemanticNode argument, Map<Integer, Object> scope) {
@@ -417,8 +421,8 @@ final class TypeCheck {
             SemanticNode[] change = Nodes.arguments(args[k]);
             Type old = function;
             for (SemanticNode step : Nodes.arguments(change[0])) {
-                if (step instanceof StringNode && !tree.text(step).startsWith("\"") && old.kind() == Kind.FUNCTION) {
-                    rejectUnlessInSpec("only a record has fields: write ![\"" + tree.text(step) + "\"]");
+                if (step instanceof StringNode && !quoted(step).startsWith("\"") && old.kind() == Kind.FUNCTION) {
+                    rejectUnlessInSpec("only a record has fields: write ![\"" + quoted(step) + "\"]");
                 }
                 old = applied(args[0], old, step, scope);
             }

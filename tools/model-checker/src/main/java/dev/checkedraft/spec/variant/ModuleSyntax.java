@@ -94,6 +94,17 @@ final class ModuleSyntax {
         Files.write(file, lines);
     }
 
+    /** Adds lines after the module's last unit. A module with a syntax error stays as it is. */
+    void append(List<String> added) throws IOException {
+        if (!units.isEmpty()) {
+            // The rest of the last line may begin a comment, so it moves behind the new lines.
+            Location end = units.getLast().getLocation();
+            int column = Math.min(end.endColumn(), lines.get(end.endLine() - 1).length());
+            replace(end.endLine(), column + 1, column, "\n" + String.join("\n", added) + "\n");
+            Files.write(file, lines);
+        }
+    }
+
     /** Replaces the body of the operator definition on this line with TRUE, and returns its name; empty if there is none. */
     Optional<String> disableDefinitionAt(int line) throws IOException {
         for (TreeNode unit : units) {

@@ -1,5 +1,6 @@
 package dev.checkedraft.spec.variant;
 
+import dev.checkedraft.spec.evaluation.FailingPart;
 import dev.checkedraft.spec.result.Counterexample;
 import java.util.List;
 import java.util.stream.Stream;
@@ -12,9 +13,28 @@ import org.checkerframework.checker.nullness.qual.Nullable;
  * @param run a shrunk run that shows the first finding
  * @param summary the verdict and its reasons in words
  * @param steps the number of random steps, or of states for {@code bounded}
+ * @param failure the details of a violated property; null if there is none
  */
 public record VariantVerdict(
-        Kind kind, String property, @Nullable Counterexample run, List<String> summary, int steps) {
+        Kind kind,
+        String property,
+        @Nullable Counterexample run,
+        List<String> summary,
+        int steps,
+        @Nullable Failure failure) {
+
+    /**
+     * How a property fails at the end of a run.
+     *
+     * @param constants the run's constants, as in {@code Server = {s1, s2}}
+     * @param part the subformula that is false or undefined; null if it is unknown
+     */
+    public record Failure(String constants, @Nullable FailingPart part) {}
+
+    public VariantVerdict(Kind kind, String property, @Nullable Counterexample run, List<String> summary, int steps) {
+        this(kind, property, run, summary, steps, null);
+    }
+
     public enum Kind {
         /** A safety property of the paper, or a property that the user added, is violated. */
         VIOLATED,
@@ -42,7 +62,8 @@ public record VariantVerdict(
                 property,
                 run,
                 Stream.concat(summary.stream(), Stream.of(line)).toList(),
-                steps);
+                steps,
+                failure);
     }
 
     /** The run, if there is one, and then the summary. */

@@ -12,6 +12,7 @@
  *       {@link dev.checkedraft.spec.variant.ShippedNames} says which properties are safety properties and which are lemmas.
  *   <li>{@link dev.checkedraft.spec.variant.PropertiesModule} adapts RaftProperties.tla to the variant.
  *   <li>{@link dev.checkedraft.spec.variant.ModelGuard} decides whether a shipped model still describes an edited spec.
+ *   <li>{@link dev.checkedraft.spec.variant.FormulaWalks} searches for a violation of the formulas of {@code raft invariant}.
  * </ol>
  *
  * <p>Internal: see API.md.

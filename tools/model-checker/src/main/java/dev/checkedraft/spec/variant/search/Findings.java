@@ -111,7 +111,9 @@ final class Findings {
         try {
             return hasValues && errors.getOrDefault(property, 0) < MOST_ERRORS && !property.holds(run);
         } catch (RuntimeException | StackOverflowError e) {
-            if (!property.isSampled) {
+            if (property.isGoal) {
+                return true;
+            } else if (!property.isSampled) {
                 unchecked.putIfAbsent(property.name, LoadedSpec.reason(e));
             }
             errors.merge(property, 1, Integer::sum);

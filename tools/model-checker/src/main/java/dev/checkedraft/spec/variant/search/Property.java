@@ -3,6 +3,7 @@ package dev.checkedraft.spec.variant.search;
 import dev.checkedraft.spec.evaluation.FailingPart;
 import dev.checkedraft.spec.evaluation.TlcFormulas;
 import dev.checkedraft.spec.syntax.Nodes;
+import dev.checkedraft.spec.variant.FormulaWalks;
 import dev.checkedraft.spec.variant.ShippedNames;
 import java.util.BitSet;
 import java.util.List;
@@ -35,6 +36,9 @@ final class Property {
     final SemanticNode formula;
     final boolean isLemma;
 
+    /** Whether this is a user's formula, which {@link FormulaWalks} has added. */
+    final boolean isGoal;
+
     /**
      * Whether this is a lemma of the proof that a model lists, but no theorem states. Such a lemma is slow, and is
      * evaluated only at the end of some runs.
@@ -59,7 +63,8 @@ final class Property {
         this.isAlways = isAlways;
         isOfProof = LoadedSpec.isOfProof(formula);
         isSampled = isOfProof && isListed;
-        isLemma = isOfProof || ShippedNames.LEMMAS.contains(name);
+        isGoal = FormulaWalks.isGoal(name);
+        isLemma = !isGoal && (isOfProof || ShippedNames.LEMMAS.contains(name));
         reads = spec.reads(formula);
     }
 
@@ -93,7 +98,7 @@ final class Property {
      */
     boolean isDue(Run run, boolean isThorough) {
         if (isOfProof) {
-            return isThorough && !isSampled;
+            return isGoal || (isThorough && !isSampled);
         }
         return isThorough
                 ? run.length == 0 || isAboutSteps() || run.changesAny(reads)

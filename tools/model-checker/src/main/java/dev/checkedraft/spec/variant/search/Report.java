@@ -61,7 +61,12 @@ final class Report {
         List<String> lines = new ArrayList<>(List.of(verdict + " this run, with " + setting(run.setting)));
         violated.explain(run).forEach(line -> lines.add("  " + line));
         return new VariantVerdict(
-                violated.isLemma ? Kind.UNDECIDED : Kind.VIOLATED, violated.name, shown, lines, extent.steps);
+                violated.isLemma ? Kind.UNDECIDED : Kind.VIOLATED,
+                violated.name,
+                shown,
+                lines,
+                extent.steps,
+                new VariantVerdict.Failure(setting(run.setting), violated.failingPart(run)));
     }
 
     private VariantVerdict withoutValue(Run found) {

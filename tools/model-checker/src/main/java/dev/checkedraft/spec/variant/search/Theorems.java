@@ -3,6 +3,7 @@ package dev.checkedraft.spec.variant.search;
 import dev.checkedraft.spec.evaluation.TlcBounds;
 import dev.checkedraft.spec.syntax.Nodes;
 import dev.checkedraft.spec.syntax.TheoremProperty;
+import dev.checkedraft.spec.variant.FormulaWalks;
 import dev.checkedraft.spec.variant.ShippedNames;
 import dev.checkedraft.spec.variant.VariantText;
 import dev.checkedraft.spec.variant.WalkedSpec;
@@ -67,6 +68,7 @@ final class Theorems {
                     "the THEOREM in " + ShippedNames.PROOF + ".tla",
                     "that module is not loaded: move the theorem to RaftProperties.tla");
         }
+        spec.find(FormulaWalks.GOALS).ifPresent(all::replaceSafetyWith);
         all.properties.sort(Comparator.comparing((Property property) -> property.isLemma)
                 .thenComparing(property -> ShippedNames.COROLLARIES.contains(property.name)));
         return all;
@@ -79,6 +81,16 @@ final class Theorems {
                 Stream.concat(Stream.of(spec.behaviors()), spec.find("HistorySpec").stream())
                         .toList(),
                 spec.require("Numbers_"));
+    }
+
+    /** Checks the goals of {@link FormulaWalks} instead of the safety properties, whose violation would end the search. */
+    private void replaceSafetyWith(ExprNode goals) {
+        properties.removeIf(property -> !property.isLemma);
+        for (SemanticNode goal : Nodes.conjuncts(goals)) {
+            String name = LoadedSpec.nameOf(goal);
+            ExprNode body = spec.require(name);
+            properties.add(new Property(spec, name, body, !Nodes.isTemporal(body), false));
+        }
     }
 
     private boolean isAboutSpec(ModuleNode module) {
