@@ -32,13 +32,6 @@ final class SpecFolder {
         return text;
     }
 
-    /** A temporary copy of prepared specs, with all modules at the top. */
-    static Path copyOf(Path prepared) throws IOException {
-        Path copy = SpecFiles.in(prepared).copy().root();
-        ORIGINALS.put(copy, ORIGINALS.getOrDefault(prepared, prepared));
-        return copy;
-    }
-
     /** Returns the prepared specs of {@code folder}, an edited copy of the spec folder; the built-in ones for null. */
     static SpecFiles of(@Nullable Path folder) throws IOException {
         if (folder == null) {

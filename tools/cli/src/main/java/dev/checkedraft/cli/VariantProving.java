@@ -50,7 +50,7 @@ final class VariantProving {
     private final boolean mayOmitRefinement;
 
     VariantProving(Path spec, int servers, Prover prover, boolean mayOmitRefinement) throws IOException {
-        copy = SpecFolder.copyOf(spec);
+        copy = SpecFiles.in(spec).copy().root();
         this.servers = servers;
         this.prover = prover;
         this.mayOmitRefinement = mayOmitRefinement;

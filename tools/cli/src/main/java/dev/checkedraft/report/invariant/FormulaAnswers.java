@@ -7,6 +7,8 @@ import dev.checkedraft.spec.invariant.Literal;
 import dev.checkedraft.spec.proof.Obligation;
 import dev.checkedraft.spec.proof.Prover;
 import dev.checkedraft.spec.proof.invariant.FormulaProof;
+import dev.checkedraft.spec.proof.repair.Cell;
+import dev.checkedraft.spec.proof.repair.VariantRepair;
 import java.io.IOException;
 import java.util.ArrayList;
 import java.util.Collections;
@@ -110,11 +112,32 @@ final class FormulaAnswers {
         if (missing != null || !isEdited) {
             return missing;
         }
+        String gap = gapInBase(retry);
+        if (gap == null || retry > 0 || formulas.isOfMembers() || formulas.isOfCluster()) {
+            return gap;
+        }
+        line.show("repairing the spec's proof");
+        try {
+            Cell stuck = new VariantRepair(formulas.files().root(), 0)
+                    .runForFormulas(formulas.history().isEmpty());
+            return stuck == null
+                    ? gapInBase(0)
+                    : "the proof of Raft fails at " + stuck + "; run `raft prove` for details";
+        } catch (IOException | IllegalArgumentException e) {
+            return misfit(e);
+        }
+    }
+
+    private @Nullable String gapInBase(int retry) throws InterruptedException {
         try {
             return FormulaProof.gapInBase(formulas, retry);
         } catch (IOException | IllegalArgumentException e) {
-            return "the lemmas in the folder proof do not fit the edited spec (" + e.getMessage() + ")";
+            return misfit(e);
         }
+    }
+
+    private static String misfit(Exception e) {
+        return "the lemmas in the folder proof do not fit the edited spec (" + e.getMessage() + ")";
     }
 
     /** The number of retries after the first proof attempt; 0 if that was not made, since the plan may be unreadable. */

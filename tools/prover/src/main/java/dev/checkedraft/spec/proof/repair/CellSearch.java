@@ -252,8 +252,6 @@ final class CellSearch {
             List<String> group = groups.removeFirst();
             Settings wider = current.using(Lists.join(current.uses(), group));
             Result result = solving.solve(with(goal, wider), Solving.LIMIT);
-            if (Boolean.getBoolean("dbg2"))
-                System.err.println("      " + goal.id() + " " + group + " " + result); // DBG
             if (result == Result.PROVED) {
                 return wider;
             } else if (result == Result.OPEN) {

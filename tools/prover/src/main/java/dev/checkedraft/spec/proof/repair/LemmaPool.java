@@ -181,9 +181,6 @@ final class LemmaPool {
                         .filter(position -> position >= 0 && position < names.size())
                         .map(names::get)
                         .toList();
-                if (System.getProperty("dbg") != null)
-                    System.err.println("unparsed " + e.getMessage()
-                            + rejected.stream().map(lemmas::get).toList()); // DBG
                 (rejected.isEmpty() || round >= MAX_PARSES ? names : rejected).forEach(lemmas::remove);
             }
         }

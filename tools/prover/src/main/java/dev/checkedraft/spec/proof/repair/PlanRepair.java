@@ -133,12 +133,6 @@ final class PlanRepair {
             boolean isVital =
                     builtIn.contains(cell) || (!isNew(claim) && closure(goals).contains(claim));
             Settings found = solving.effort() < EFFORT ? search(cell) : null;
-            if (System.getProperty("dbg") != null
-                    && (found == null || !isNew(claim) || cell.action().isEmpty()))
-                System.err.println("  [" + solving.effort() / 1000000 + "M] " + cell + " "
-                        + (found == null && isNew(claim)
-                                ? context.lemmas().get(claim).formula()
-                                : "") + " " + found); // DBG
             if (found != null) {
                 proofs.put(cell, found);
                 repaired.add(cell);

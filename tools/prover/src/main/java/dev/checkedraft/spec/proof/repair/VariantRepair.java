@@ -79,14 +79,18 @@ public final class VariantRepair {
      * Searches for a proof, and writes it to the folder. If it is stuck, it writes the proof as far as it has got. The plan keeps
      * its refinement only if no definition has changed, and no lemma was dropped.
      *
-     * @param open the cells that the written plan does not prove; null if that has not been tried
+     * @param open the cells that the written plan does not prove
      */
-    public Outcome run(@Nullable Set<Cell> open) throws IOException, InterruptedException {
+    public Outcome run(Set<Cell> open) throws IOException, InterruptedException {
+        return run(open, true);
+    }
+
+    private Outcome run(Set<Cell> open, boolean mayAdapt) throws IOException, InterruptedException {
         SpecTree tree = folder.tree(PROOF);
         SpecTree shipped = folder.shippedTree(PROOF);
         List<Branch> branches = Branch.of(tree);
-        boolean isAdapted = adapt(tree, branches);
-        Set<Cell> cells = open == null || isAdapted ? folder.openCells(PROOF, servers) : open;
+        boolean isAdapted = mayAdapt && adapt(tree, branches);
+        Set<Cell> cells = isAdapted ? folder.openCells(PROOF, servers) : open;
         PlanFile written = folder.plan(PROOF);
         LemmaPool pool = new LemmaPool(folder, tree, branches, shipped);
         List<String> violated = discardFalse(pool, written);
@@ -96,12 +100,6 @@ public final class VariantRepair {
         }
         pool.write(pool.lemmas().keySet());
         folder.write(PROOF, searched);
-        if (System.getProperty("dbg") != null) {
-            System.err.println("open " + cells + "\nviolated " + violated);
-            pool.lemmas().forEach((n, l) -> {
-                if (l.origin() != Lemma.Origin.FACTS) System.err.println(n + " == " + l.formula());
-            });
-        } // DBG
         CellSearch.Context context = context(PROOF, tree, searched, pool.lemmas());
         Workbench bench = context.bench();
         List<String> goals = Lists.join(ShippedNames.SAFETY, bench.kinds()).stream()
@@ -237,12 +235,23 @@ public final class VariantRepair {
     }
 
     /**
-     * Prepares the proof of the optional lemmas, on which those of a user's formulas build. It drops every lemma that is no longer
-     * proved, and the refinement.
+     * Repairs the proof, and that of the optional lemmas, on which the proofs of a user's formulas build. It drops the refinement,
+     * and every lemma that is no longer proved. Returns the cell at which the repair is stuck; null if there is none.
      *
-     * @param unproved the theorems' claims that the proof of Raft.tla does not prove
+     * @param mayAdapt whether the proof's definitions may change. They must not if a formula uses one
      */
-    public void keepProvedFacts(Set<String> unproved) throws IOException, InterruptedException {
+    public @Nullable Cell runForFormulas(boolean mayAdapt) throws IOException, InterruptedException {
+        removeRefinement();
+        Set<Cell> open = folder.openCells(PROOF, servers);
+        Outcome outcome = open.isEmpty() ? new Outcome(null, Map.of(), List.of()) : run(open, mayAdapt);
+        if (outcome.stuck() == null) {
+            keepProvedFacts(outcome.unproved().keySet());
+        }
+        return outcome.stuck();
+    }
+
+    /** @param unproved the theorems' claims that the proof of Raft.tla does not prove */
+    private void keepProvedFacts(Set<String> unproved) throws IOException, InterruptedException {
         PlanFile base = folder.plan(PROOF);
         base.removeRefinements();
         base.retain(base.claimNames().stream()
