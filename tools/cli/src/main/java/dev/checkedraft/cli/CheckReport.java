@@ -43,8 +43,7 @@ record CheckReport(
         show(verdict.run(), model, verdict.summary(), true);
         verdict.summary().forEach(System.out::println);
         if (verdict.kind() == VariantVerdict.Kind.NO_VIOLATION) {
-            System.out.println("To prove it, follow \"Prove it\" in docs/VARIANTS.md: "
-                    + command("prove --module " + spec.module));
+            System.out.println("To prove it: " + command("prove --module " + spec.module));
         }
         return switch (verdict.kind()) {
             case VIOLATED -> ExitCode.FAILED;
