@@ -58,7 +58,8 @@ class GuessesTest {
                 "mixed-styles",
                 "lower-initial-match",
                 "leader-flushes-first",
-                "heartbeat-without-sent"
+                "heartbeat-without-sent",
+                "late-response-amid-guesses"
             })
     void acceptsCorrectTrace(String name) throws IOException {
         assertResult(0, "accepted", validate(text(name)));
