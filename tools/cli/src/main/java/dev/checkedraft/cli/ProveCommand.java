@@ -250,11 +250,12 @@ final class ProveCommand implements Callable<Integer> {
         }
         Edits edits = substitutes.edits();
         repairs = folder != null && isWhole() && isSolving() && edits.hasEditIn(SpecProving.RAFT);
-        mayOmitRefinement = core == null
-                && (module == null || module.equals(SpecProving.RAFT))
-                && Stream.of("AnyRaft", "RaftRefinement", "RaftMembership").noneMatch(edits::hasEditIn);
-        checkKeep();
         List<String> names = isEdited && isWhole() && isSolving() ? withBases(spec, names()) : names();
+        mayOmitRefinement = repairs
+                && core == null
+                && (module == null || module.equals(SpecProving.RAFT))
+                && !VariantProving.needsRefinement(files, edits, module == null);
+        checkKeep(names);
         if (module == null && core == null) {
             reportUnusedPlans(spec, names);
             if (isWhole() && names.containsAll(modules())) {
@@ -277,9 +278,9 @@ final class ProveCommand implements Callable<Integer> {
                 : code;
     }
 
-    private void checkKeep() {
+    private void checkKeep(List<String> names) {
         Path target = keep;
-        if (target != null && !repairs) {
+        if (target != null && !(repairs && names.contains(SpecProving.RAFT))) {
             throw new WrongUsage("--keep needs the whole proof of a --spec folder in which Raft.tla is edited");
         } else if (target != null && Files.exists(target, LinkOption.NOFOLLOW_LINKS)) {
             throw new WrongUsage("--keep " + target + ": it exists, and is never overwritten: name a new directory");
@@ -376,6 +377,7 @@ final class ProveCommand implements Callable<Integer> {
 
     private int runVariant(VariantProving variant, SpecProving written) throws IOException, InterruptedException {
         long start = System.nanoTime();
+        boolean claimsRefinement = written.proof().hasRefinement() || written.leftOut() != null;
         if (!(variant.prepare(written) instanceof VariantProving.Prepared prepared)) {
             isAbandoned = true;
             return ExitCode.FAILED;
@@ -398,7 +400,10 @@ final class ProveCommand implements Callable<Integer> {
         if (!isAbandoned && !proof.hasRefinement()) {
             isAbandoned = true;
             System.out.println(FailedVariant.FIXED_VOTERS);
-            code = mayOmitRefinement || SpecProving.RAFT.equals(module) ? code : ExitCode.worse(code, ExitCode.FAILED);
+            if (!mayOmitRefinement && (claimsRefinement || !SpecProving.RAFT.equals(module))) {
+                System.out.println("The selected or edited modules that need the refinement are not proved.");
+                code = ExitCode.worse(code, ExitCode.FAILED);
+            }
         }
         Path target = keep;
         if (target != null) {

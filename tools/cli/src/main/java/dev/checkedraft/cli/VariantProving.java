@@ -1,5 +1,6 @@
 package dev.checkedraft.cli;
 
+import dev.checkedraft.replay.tlc.SpecLoader;
 import dev.checkedraft.report.ProgressLine;
 import dev.checkedraft.report.invariant.UnprovedClaims;
 import dev.checkedraft.spec.manifest.Folders;
@@ -10,6 +11,8 @@ import dev.checkedraft.spec.proof.ProofVerdict;
 import dev.checkedraft.spec.proof.Prover;
 import dev.checkedraft.spec.proof.repair.Cell;
 import dev.checkedraft.spec.proof.repair.VariantRepair;
+import dev.checkedraft.spec.result.SourceText;
+import dev.checkedraft.spec.substitute.Edits;
 import dev.checkedraft.spec.variant.ShippedNames;
 import dev.checkedraft.spec.variant.VariantCheck;
 import java.io.IOException;
@@ -31,6 +34,12 @@ final class VariantProving {
 
     /** The number of open cells that the report names. */
     private static final int MAX_LISTED = 8;
+
+    /** The modules of the proof without its refinement, and those of the optional lemmas, which a repair may rewrite. */
+    private static final Set<String> WITHOUT_REFINEMENT =
+            Set.of("Raft", "RaftProperties", "ReplicatedLog", ShippedNames.PROOF, "RaftFacts", "RaftFactsInduction");
+
+    private static final Set<String> OF_REFINEMENT = Set.of("AnyRaft", "RaftRefinement");
 
     /**
      * A proof for the caller to check and report.
@@ -57,6 +66,25 @@ final class VariantProving {
         repair = new VariantRepair(copy, servers);
     }
 
+    /**
+     * Whether the user has edited a module that a proof without the refinement would leave unchecked.
+     *
+     * @param isOfAll whether all modules are to be proved, and not only Raft.tla
+     */
+    static boolean needsRefinement(SpecFiles files, Edits edits, boolean isOfAll) throws IOException {
+        SpecFiles builtIn = SpecLoader.builtIn();
+        for (Path file : Folders.list(files.root(), path -> path.toString().endsWith(".tla"))) {
+            String name = String.valueOf(file.getFileName()).replace(".tla", "");
+            boolean isEdited = SpecFiles.isProofModule(name)
+                    ? !SourceText.lines(file).equals(SourceText.lines(builtIn.atTop(file)))
+                    : Edits.isShipped(name) && edits.hasEditIn(name);
+            if (isEdited && (isOfAll ? !WITHOUT_REFINEMENT.contains(name) : OF_REFINEMENT.contains(name))) {
+                return true;
+            }
+        }
+        return false;
+    }
+
     /** Translates the proof as it is in the copy now. */
     SpecProving translate() throws IOException {
         return SpecProving.of(copy, SpecProving.RAFT, servers, Proof::obligations);
@@ -80,10 +108,11 @@ final class VariantProving {
         List<Obligation> ofRefinement = all.stream()
                 .filter(verdict -> !verdict.isProved())
                 .map(ProofVerdict::obligation)
-                .filter(VariantProving::isOfRefinement)
+                .filter(obligation -> written.proof().isRefinement(obligation.claim()))
                 .toList();
         List<ProofVerdict> verdicts = all.stream()
-                .filter(verdict -> !isOfRefinement(verdict.obligation()))
+                .filter(verdict ->
+                        !written.proof().isRefinement(verdict.obligation().claim()))
                 .toList();
         Set<Cell> open = Cell.openIn(verdicts);
         boolean omitsRefinement = mayOmitRefinement
@@ -107,10 +136,6 @@ final class VariantProving {
         return new Prepared(written, ofRefinement.isEmpty() ? all : null, null);
     }
 
-    private static boolean isOfRefinement(Obligation obligation) {
-        return obligation.claim().equals(FailedVariant.REFINEMENT);
-    }
-
     private @Nullable Prepared repair(Proof written, List<ProofVerdict> verdicts, Set<Cell> open)
             throws IOException, InterruptedException {
         System.out.println("The written proof does not cover this variant. It is open at "
@@ -126,10 +151,16 @@ final class VariantProving {
         UnprovedClaims.explainOne(written, verdicts, first.claim(), first.action(), System.out::println);
         System.out.println();
         System.err.println("raft: repairing the proof, which takes up to a few minutes");
+        Set<String> theorems = written.theoremTexts();
         VariantRepair.Outcome outcome = repair.run(open);
         Cell stuck = outcome.stuck();
         if (stuck == null) {
-            return new Prepared(translate(), null, outcome);
+            SpecProving repaired = translate();
+            if (!repaired.proof().theoremTexts().equals(theorems)) {
+                System.out.println("The repaired proof is of other theorems, so these are not proved.");
+                return null;
+            }
+            return new Prepared(repaired, null, outcome);
         }
         System.out.println("The repair found no proof of " + stuck + ", which safety depends on.");
         outcome.lines().forEach(change -> System.out.println("  " + change));

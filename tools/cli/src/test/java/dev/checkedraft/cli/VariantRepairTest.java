@@ -9,11 +9,14 @@ import dev.checkedraft.spec.manifest.SpecFiles;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.util.regex.Matcher;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
 
 /** {@code raft prove --spec} on variants that the written proof does not cover. */
 @Tag("prover") // each test searches for a proof
@@ -150,5 +153,59 @@ class VariantRepairTest {
         addNumber("@ + 1", 1_000_000);
         writeLemmas("Small == \\A i \\in Server : number[i] < 1000000");
         assertFalse(prove(1, "Safety is undecided").contains(REPAIRED));
+    }
+
+    @Test
+    void aTheoremAmongTheLemmasIsRejected() throws IOException {
+        addNumber("IF @ = 0 THEN 2 ELSE @ - 2", 1);
+        writeLemmas("Zero == \\A i \\in Server : number[i] = 0\nTHEOREM ProofSpec => []Zero");
+        prove(2, "Lemmas.tla:4");
+    }
+
+    /** With fewer acknowledgements than a majority, CommitCert holds only if Chosen is redefined. */
+    @Test
+    void theDefinitionsOfATheoremAreNotAdapted() throws IOException {
+        edit("ASSUME NilIsNoServer", """
+                CONSTANT Acks
+                ASSUME Acks \\in 1..Cardinality(Server)
+                ASSUME NilIsNoServer""");
+        edit("IsMajority(servers) ==", """
+                IsAckQuorum(servers) == Cardinality(servers) >= Acks
+                IsMajority(servers) == servers = Server
+                IsHalf(servers) ==""");
+        edit("IsMajority(Holders(index))", "IsAckQuorum(Holders(index))");
+        EditedSpecs.edit(spec.resolve("RaftProperties.tla"), "IsMajority(", "IsAckQuorum(");
+        addTheorem("RaftInduction", "THEOREM ProofSpec => []CommitCert");
+        assertFalse(prove(1, "CommitCert").contains("adapted: "));
+    }
+
+    @Test
+    void aClaimIsProvedEvenIfItHasTheNameOfTheRefinement() throws IOException {
+        spec = EditedSpecs.withStepDown();
+        addTheorem(
+                "RaftInduction",
+                "RefinesAnyRaft == \\A i \\in Server : currentTerm[i] < 5\nTHEOREM ProofSpec => []RefinesAnyRaft");
+        Path plan = spec.resolve("proof/RaftInduction.json");
+        Files.writeString(
+                plan,
+                Files.readString(plan)
+                        .replaceFirst(
+                                "(?s)\"refinements\".*?(\"claims\": \\[)",
+                                "$1{\"name\": \"RefinesAnyRaft\", \"sort\": \"invariant\"},"));
+        prove(1, "RefinesAnyRaft");
+    }
+
+    @ParameterizedTest
+    @CsvSource({"RaftRefinement, 2", "RaftMembershipProperties, 2"})
+    void anEditOfAModuleThatNeedsTheRefinementIsNotSkipped(String module, int exit) throws IOException {
+        spec = EditedSpecs.withStepDown();
+        addTheorem(module, "Never == \\A i \\in Server : currentTerm[i] < 0\nTHEOREM Spec => []Never");
+        prove(exit, "refinement");
+    }
+
+    private void addTheorem(String module, String text) throws IOException {
+        Path file = spec.resolve(module + ".tla");
+        Files.writeString(
+                file, Files.readString(file).replaceFirst("(?m)^====", Matcher.quoteReplacement(text + "\n====")));
     }
 }

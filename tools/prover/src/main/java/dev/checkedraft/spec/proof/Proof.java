@@ -5,6 +5,7 @@ import dev.checkedraft.spec.proof.Plan.Sort;
 import dev.checkedraft.spec.proof.smt.Theory;
 import dev.checkedraft.spec.proof.translation.ActionPath;
 import dev.checkedraft.spec.proof.translation.TranslatedSpec;
+import dev.checkedraft.spec.syntax.Nodes;
 import dev.checkedraft.spec.syntax.ParsedModules;
 import dev.checkedraft.spec.syntax.SpecTree;
 import dev.checkedraft.spec.syntax.UntranslatableException;
@@ -14,11 +15,14 @@ import java.nio.file.Path;
 import java.util.ArrayDeque;
 import java.util.ArrayList;
 import java.util.Deque;
+import java.util.HashSet;
 import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
 import java.util.function.Predicate;
+import tla2sany.semantic.OpDefNode;
+import tla2sany.semantic.SemanticNode;
 
 /**
  * A spec's proof plan, read and checked against the spec. This is the prover's entry point: it generates the
@@ -258,6 +262,32 @@ public final class Proof {
     /** Whether the plan claims that the spec refines another. */
     public boolean hasRefinement() {
         return !plan.refinements().isEmpty();
+    }
+
+    /** Whether a name is that of the plan's refinement, and of no other claim. */
+    public boolean isRefinement(String claim) {
+        return known.find(claim) == null
+                && plan.refinements().stream()
+                        .anyMatch(refinement -> refinement.name().equals(claim));
+    }
+
+    /** The texts of the theorems, and of all definitions that they depend on. Two proofs with the same texts prove the same. */
+    public Set<String> theoremTexts() {
+        Set<String> texts = new HashSet<>();
+        Set<Integer> seen = new HashSet<>();
+        List<SemanticNode> theorems = List.copyOf(spec.tree.theorems(known.extended()));
+        theorems.forEach(theorem -> texts.add(spec.tree.parsedText(theorem)));
+        Deque<SemanticNode> open = new ArrayDeque<>(theorems);
+        while (!open.isEmpty()) {
+            SemanticNode node = open.remove();
+            OpDefNode definition = Nodes.mentioned(node);
+            if (definition != null && !SpecTree.isStandard(definition) && seen.add(definition.getUid())) {
+                texts.add(spec.tree.parsedText(definition.getSource()));
+                open.add(definition.getBody());
+            }
+            open.addAll(Nodes.children(node));
+        }
+        return texts;
     }
 
     /** The names of the claims, in the order of the plan. */

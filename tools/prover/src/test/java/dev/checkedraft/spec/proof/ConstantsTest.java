@@ -1,6 +1,7 @@
 package dev.checkedraft.spec.proof;
 
 import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertNotEquals;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import dev.checkedraft.spec.result.TlaValue;
@@ -80,6 +81,31 @@ class ConstantsTest extends SmallTheorem {
         assertRejected("Count", "the constant C without a known type");
     }
 
+    /** A type that left out one of the set's elements would make each claim provable. */
+    @ParameterizedTest
+    @CsvSource(delimiter = ';', textBlock = """
+            C \\in [Server -> Nat] \\cup {<< >>}; DOMAIN C = Server
+            C \\in IF OnAppend THEN [Server -> Nat] ELSE {<< >>}; OnAppend
+            C \\in [Server -> Nat] \\cup {[i \\in {j \\in Server : OnAppend} |-> 0]}; DOMAIN C = Server
+            C \\in [Server -> [Server -> Nat] \\cup {<< >>}]; \\A i \\in Server : DOMAIN C[i] = Server
+            C \\in [Server -> Server] \\cup {[i \\in Server |-> 0]}; \\A i \\in Server : C[i] \\in Server
+            C \\in [Server -> Nat] \\cup [{} -> Nat]; DOMAIN C = Server
+            C \\in [IF OnAppend THEN Server ELSE {} -> Nat]; OnAppend
+            C \\in [{j \\in Server : OnAppend} -> Nat]; OnAppend
+            C \\in [Server \\ {j \\in Server : OnAppend} -> Nat]; DOMAIN C = Server
+            C \\in [Server \\cap {j \\in Server : OnAppend} -> Nat]; DOMAIN C = Server
+            C \\in Nat \\cup {<< >>}; C \\in Nat
+            C \\in Nat \\cup Seq({}); C \\in Nat
+            C \\in Nat \\cup [{} -> {}]; C \\in Nat
+            C \\in Nat \\cup {{}}; C \\in Nat
+            C \\subseteq Server \\cup {<< >>}; C \\subseteq Server
+            """)
+    void aTypeExcludesNoValueThatTheAssumptionAllows(String assumption, String falsehood) throws Exception {
+        declare("CONSTANT C\nASSUME " + assumption);
+        claim(falsehood);
+        assertNotEquals("proved", outcome("Count"));
+    }
+
     @Test
     void aTypeMayBeInADefinition() throws Exception {
         declare("CONSTANT C\nConstantsOK == C \\in 1..3\nASSUME ConstantsOK");
@@ -89,7 +115,7 @@ class ConstantsTest extends SmallTheorem {
 
     @Test
     void anUndefinedSetGivesNoType() throws Exception {
-        declare("CONSTANT C\nASSUME C \\in [k \\in 1..2 |-> Nat][3]");
+        declare("CONSTANTS C, D\nASSUME D \\in [1..2 -> SUBSET Nat] /\\ C \\in D[3]");
         claim("C + 0 = C");
         assertRejected("Count", "open: [DEFINED]");
     }

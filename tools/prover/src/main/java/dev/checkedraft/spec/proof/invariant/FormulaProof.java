@@ -76,8 +76,8 @@ public final class FormulaProof {
             Proof proof = Proof.read(formulas.files().root(), spec + "Induction");
             boolean needsRefinement = !proof.base().isEmpty();
             ToIntFunction<String> retryOf = spec.equals(base(formulas)) ? proof::retryOf : claim -> 0;
-            List<Obligation> obligations = new ArrayList<>(proof.obligationsOfPlan(claim ->
-                    retryOf.applyAsInt(claim) == retry && (needsRefinement || !claim.equals("RefinesAnyRaft"))));
+            List<Obligation> obligations = new ArrayList<>(proof.obligationsOfPlan(
+                    claim -> retryOf.applyAsInt(claim) == retry && (needsRefinement || !proof.isRefinement(claim))));
             // Choosing DEFINED selects the well-definedness of all claims, including those of later retries.
             obligations.removeIf(one -> one.claim().equals("DEFINED")
                     && one.qualifiers().stream().anyMatch(claim -> retryOf.applyAsInt(claim) > retry));

@@ -20,6 +20,7 @@ import java.util.stream.Collectors;
 import java.util.stream.Stream;
 import tla2sany.semantic.LevelConstants;
 import tla2sany.semantic.OpDefNode;
+import tla2sany.semantic.SemanticNode;
 import tools.jackson.databind.node.ObjectNode;
 
 /** The lemmas that a repair may add to the proof: the optional ones of RaftFacts.tla, the proposed ones, and the user's. */
@@ -114,6 +115,12 @@ final class LemmaPool {
     /** Moves the user's definitions into the proof's module. Each state predicate without parameters is a lemma. */
     private void addUserLemmas() throws IOException {
         SpecTree own = folder.tree(VariantRepair.LEMMAS);
+        for (SemanticNode statement : own.statements(Set.of())) {
+            if (statement.getLocation().source().equals(VariantRepair.LEMMAS)) {
+                throw new IOException(Nodes.place(statement) + ": this module may only have definitions:"
+                        + " move a THEOREM to RaftProperties.tla, and an ASSUME to Raft.tla");
+            }
+        }
         List<OpDefNode> definitions = own.definitions().stream()
                 .filter(definition -> definition.getLocation().source().equals(VariantRepair.LEMMAS))
                 .sorted(Comparator.comparingInt(

@@ -89,7 +89,11 @@ public final class VariantRepair {
         SpecTree tree = folder.tree(PROOF);
         SpecTree shipped = folder.shippedTree(PROOF);
         List<Branch> branches = Branch.of(tree);
-        boolean isAdapted = mayAdapt && adapt(tree, branches);
+        // A theorem in the proof's module may use its definitions, which then have to stay.
+        boolean isAdapted = mayAdapt
+                && tree.theorems("").stream()
+                        .noneMatch(theorem -> theorem.getLocation().source().equals(PROOF))
+                && adapt(tree, branches);
         Set<Cell> cells = isAdapted ? folder.openCells(PROOF, servers) : open;
         PlanFile written = folder.plan(PROOF);
         LemmaPool pool = new LemmaPool(folder, tree, branches, shipped);

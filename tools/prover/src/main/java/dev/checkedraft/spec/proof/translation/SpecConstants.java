@@ -23,6 +23,7 @@ import org.checkerframework.checker.nullness.qual.Nullable;
 import tla2sany.semantic.AssumeNode;
 import tla2sany.semantic.ModuleNode;
 import tla2sany.semantic.OpDeclNode;
+import tla2sany.semantic.OpDefNode;
 import tla2sany.semantic.SemanticNode;
 
 /**
@@ -41,6 +42,9 @@ public final class SpecConstants {
 
     /** The relations of typing conjuncts. */
     private static final Set<String> RELATIONS = Set.of("\\in", "\\subseteq", "=");
+
+    /** The operators whose values may have no known type. A set with such an element would get the type of its other elements. */
+    private static final List<String> FUNCTION_VALUES = List.of("$Tuple", "$FcnConstructor", "$Except");
 
     /**
      * The translations of the built-in constants. The sort Value covers everything that a log entry can contain,
@@ -144,7 +148,7 @@ public final class SpecConstants {
         for (SemanticNode conjunct : candidates) {
             try {
                 Kind kind = typeIn(conjunct);
-                if (kind != null && isSupported(kind)) {
+                if (kind != null && isSupported(kind) && isSpelledOut(kind, Nodes.arguments(conjunct)[1])) {
                     types.put(name, kind);
                     Assumption typing = Assumption.of(tree, conjunct);
                     // Called only to reject a conjunct that cannot become a hypothesis.
@@ -162,6 +166,9 @@ public final class SpecConstants {
     }
 
     private @Nullable Kind typeIn(SemanticNode conjunct) {
+        if (Nodes.uses(Nodes.arguments(conjunct)[1], FUNCTION_VALUES)) {
+            return null;
+        }
         Translator translator = translator();
         Translation right = translator.eval(Nodes.arguments(conjunct)[1], Environment.of(Moment.BEFORE));
         if (Nodes.operator(conjunct).equals("=")) {
@@ -177,6 +184,17 @@ public final class SpecConstants {
             case Kind.Fun function -> isBasic(function.argument()) && isSupported(function.result());
             default -> isBasic(kind);
         };
+    }
+
+    /** Whether a function's set is written as {@code [A -> B]}. The functions in any other set may have different domains. */
+    private static boolean isSpelledOut(Kind kind, SemanticNode set) {
+        if (!(kind instanceof Kind.Fun function)) {
+            return true;
+        }
+        OpDefNode definition = Nodes.ownDefinition(set);
+        return definition != null && definition.getArity() == 0
+                ? isSpelledOut(kind, definition.getBody())
+                : Nodes.operator(set).equals("$SetOfFcns") && isSpelledOut(function.result(), Nodes.arguments(set)[1]);
     }
 
     private static boolean isBasic(Kind kind) {
