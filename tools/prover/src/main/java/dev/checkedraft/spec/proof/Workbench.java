@@ -123,7 +123,7 @@ public final class Workbench {
     /** The claims that a THEOREM of the plan's module states. */
     public List<String> stated() {
         return spec.tree.theorems(written.extended()).stream()
-                .flatMap(theorem -> Theorem.of(spec.tree, theorem).claims.keySet().stream())
+                .<String>flatMap(theorem -> Theorem.of(spec.tree, theorem).claims.keySet().stream())
                 .toList();
     }
 

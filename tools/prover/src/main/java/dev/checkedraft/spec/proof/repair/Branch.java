@@ -7,6 +7,7 @@ import java.util.ArrayList;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Objects;
 import java.util.stream.Stream;
 import org.checkerframework.checker.nullness.qual.Nullable;
 import tla2sany.semantic.FormalParamNode;
@@ -38,8 +39,8 @@ record Branch(Call call, List<Expr> guards, Map<String, Expr> updates) {
         /** The parameter for the acting server, which comes first by convention. */
         Expr server() {
             Expr message = message();
-            return arguments.keySet().stream()
-                    .filter(name -> !name.equals(message))
+            return parameters().stream()
+                    .filter(name -> !Objects.equals(name, message))
                     .findFirst()
                     .orElse(message == null ? ExprReader.UNKNOWN : message.field("to"));
         }
@@ -47,11 +48,15 @@ record Branch(Call call, List<Expr> guards, Map<String, Expr> updates) {
         /** The parameter for the handled message; null if there is none. */
         @Nullable
         Expr message() {
-            return arguments.keySet().stream()
+            return parameters().stream()
                     .filter(name ->
                             scope.stream().anyMatch(binder -> binds(binder, arguments.getOrDefault(name, name))))
                     .findFirst()
                     .orElse(null);
+        }
+
+        private List<Expr> parameters() {
+            return new ArrayList<Expr>(arguments.keySet());
         }
 
         private static boolean binds(Expr binder, Expr name) {

@@ -66,8 +66,8 @@ final class CellSearch {
         allowed = bench.allowed(cell.claim(), cell.action()).stream()
                 .filter(fact -> fact.equals(cell.claim()) || isOffered.test(FactRanking.plain(fact)))
                 .toList();
-        own = restricted(bench.settings(cell.claim(), cell.action()));
-        ranked = context.ranking.rank(cell.claim(), messageType(), allowed, own.uses());
+        own = restricted(bench.settings(cell.claim(), cell.action()), allowed);
+        ranked = context.ranking.rank(cell.claim(), messageType(context, cell), allowed, own.uses());
     }
 
     /** Selects the claims that are not dropped, and not implied by a stronger lemma that is still in question. */
@@ -81,7 +81,7 @@ final class CellSearch {
                         && lemma.stronger().stream().anyMatch(live::contains));
     }
 
-    private String messageType() {
+    private static String messageType(Context context, Cell cell) {
         return cell.action().isEmpty() && context.lemmas.get(cell.claim()) instanceof Lemma lemma
                 ? lemma.subject()
                 : context.hints.handledBy(cell.action());
@@ -91,7 +91,7 @@ final class CellSearch {
         return solving.effort() >= end;
     }
 
-    private Settings restricted(Settings settings) {
+    private static Settings restricted(Settings settings, List<String> allowed) {
         return settings.using(settings.uses().stream().filter(allowed::contains).toList());
     }
 
@@ -135,10 +135,11 @@ final class CellSearch {
     /** The hints, cases and hidden variables to start from: the action's own, those of other actions, and its own terms. */
     private List<Settings> styles() {
         String action = cell.action();
-        List<String> terms = action.isEmpty() ? context.hints.forMessage(messageType()) : context.hints.hints(action);
+        List<String> terms =
+                action.isEmpty() ? context.hints.forMessage(messageType(context, cell)) : context.hints.hints(action);
         List<Settings> borrowed = bench.helpedActions(cell.claim()).reversed().stream()
                 .filter(other -> !other.equals(action) && other.isEmpty() == action.isEmpty())
-                .map(other -> inParameters(restricted(bench.settings(cell.claim(), other))))
+                .map(other -> inParameters(restricted(bench.settings(cell.claim(), other), allowed)))
                 .distinct()
                 .toList();
         List<String> allHints = Stream.concat(Stream.of(own), borrowed.stream())

@@ -9,6 +9,7 @@ import dev.checkedraft.spec.syntax.Nodes;
 import dev.checkedraft.spec.syntax.SpecTree;
 import java.io.IOException;
 import java.nio.file.Files;
+import java.util.ArrayList;
 import java.util.Collections;
 import java.util.Comparator;
 import java.util.HashMap;
@@ -17,7 +18,6 @@ import java.util.List;
 import java.util.Map;
 import java.util.Set;
 import java.util.stream.Collectors;
-import java.util.stream.Stream;
 import tla2sany.semantic.LevelConstants;
 import tla2sany.semantic.OpDefNode;
 import tla2sany.semantic.SemanticNode;
@@ -154,24 +154,26 @@ final class LemmaPool {
     }
 
     /** Writes the proof's module with these lemmas, and all of the user's. */
-    void write(Set<String> names) throws IOException {
-        folder.write(
-                PROOF,
-                base.plus(generated(names)
-                        .map(one -> one.getKey() + " == " + one.getValue().formula())
-                        .toList()));
+    void write(Set<? extends String> names) throws IOException {
+        folder.write(PROOF, base.plus(List.copyOf(generated(names).values())));
     }
 
-    private Stream<Map.Entry<String, Lemma>> generated(Set<String> names) {
-        return lemmas.entrySet().stream()
-                .filter(one -> names.contains(one.getKey()) && one.getValue().origin() != Lemma.Origin.USER);
+    /** The definitions of those of these lemmas that are not the user's, by name. */
+    private Map<String, String> generated(Set<? extends String> names) {
+        Map<String, String> definitions = new LinkedHashMap<>();
+        lemmas.forEach((name, lemma) -> {
+            if (names.contains(name) && lemma.origin() != Lemma.Origin.USER) {
+                definitions.put(name, name + " == " + lemma.formula());
+            }
+        });
+        return definitions;
     }
 
     /** Removes the lemmas that SANY rejects, such as one whose bound name the variant defines. */
     private void removeUnparsed() throws IOException {
         for (int round = 0; ; round++) {
             List<String> names =
-                    generated(lemmas.keySet()).<String>map(Map.Entry::getKey).toList();
+                    new ArrayList<String>(generated(lemmas.keySet()).keySet());
             write(lemmas.keySet());
             try {
                 folder.tree(PROOF);

@@ -335,7 +335,7 @@ final class PlanRepair {
         }
         result.add(keys());
         result.retain(claims);
-        result.forget(dropped.keySet());
+        result.forget(Set.<String>copyOf(dropped.keySet()));
         return result;
     }
 

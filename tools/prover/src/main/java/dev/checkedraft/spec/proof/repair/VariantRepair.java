@@ -208,9 +208,9 @@ public final class VariantRepair {
         List<Situation.Step> dead = verdicts.stream()
                 .filter(verdict -> !verdict.isProved()
                         && live.contains(verdict.obligation().action()))
-                .map(verdict -> verdict.obligation().situation())
-                .filter(Situation.Step.class::isInstance)
-                .map(Situation.Step.class::cast)
+                .flatMap(verdict -> verdict.obligation().situation() instanceof Situation.Step step
+                        ? Stream.of(step)
+                        : Stream.empty())
                 .toList();
         dead.forEach(repair::exclude);
         return !dead.isEmpty();
@@ -249,7 +249,7 @@ public final class VariantRepair {
         Set<Cell> open = folder.openCells(PROOF, servers);
         Outcome outcome = open.isEmpty() ? new Outcome(null, Map.of(), List.of()) : run(open, mayAdapt);
         if (outcome.stuck() == null) {
-            keepProvedFacts(outcome.unproved().keySet());
+            keepProvedFacts(Set.<String>copyOf(outcome.unproved().keySet()));
         }
         return outcome.stuck();
     }
