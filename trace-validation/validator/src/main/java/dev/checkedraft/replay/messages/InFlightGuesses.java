@@ -133,7 +133,9 @@ public final class InFlightGuesses {
     }
 
     private boolean lacksIndexes(TLCState vars, EventValues values, PackedMessage origin) {
-        if (origin.isDetermined() || origin.kind.message == TraceMessage.REQUEST_VOTE_RESPONSE) {
+        if (origin.isDetermined()
+                || origin.kind.message == TraceMessage.REQUEST_VOTE_RESPONSE
+                || (hasVotedForOther(vars, values, origin) && hasVotedForOther(initial.get(), values, origin))) {
             return false;
         }
         ReportedState state = values.reported().state();
@@ -155,6 +157,15 @@ public final class InFlightGuesses {
         }
         boolean isOfKnownLog = origin.kind == PackedMessage.Kind.APPEND_ENTRIES && leadsAtStart(origin);
         return !isOfKnownLog || !(isSentAnyway(origin) || hasFewSlices(origin) || endsBeyondSendersLog(values, origin));
+    }
+
+    /** Whether a RequestVote is refused whatever the candidate's log is. */
+    private boolean hasVotedForOther(TLCState state, EventValues values, PackedMessage origin) {
+        Value vote = Variables.valueAt(state, "votedFor", values.node);
+        return origin.kind.message == TraceMessage.REQUEST_VOTE
+                && origin.get(TERM) == Variables.term(state, values.node)
+                && cluster.names().contains(vote)
+                && !vote.equals(cluster.name(origin.get(FROM)));
     }
 
     private boolean endsBeyondSendersLog(EventValues values, PackedMessage request) {

@@ -1,5 +1,7 @@
 package dev.checkedraft.spec.proof.repair;
 
+import dev.checkedraft.spec.proof.expression.Expr;
+import dev.checkedraft.spec.proof.expression.ExprText;
 import dev.checkedraft.spec.proof.repair.Branch.Call;
 import dev.checkedraft.spec.proof.smt.Lists;
 import java.util.HashMap;
@@ -85,8 +87,8 @@ final class ActionHints {
     /** Whether a plan can state an expression, which it cannot if the expression binds a name. */
     private static boolean isPlain(Expr expr) {
         return expr.parts().allMatch(part -> part.bound().isEmpty() && !ExprText.isBound(part.operator()))
-                && !expr.mentions(List.of(
-                        ExprReader.UNKNOWN.operator(), Expr.EXCEPT, Expr.RECORD, Expr.RECORDS, "SUBSET", "UNION"));
+                && !expr.mentions(
+                        List.of(Expr.UNKNOWN.operator(), Expr.EXCEPT, Expr.RECORD, Expr.RECORDS, "SUBSET", "UNION"));
     }
 
     /** The type of the message that an action handles; empty if it handles none. */

@@ -1,9 +1,11 @@
 package dev.checkedraft.spec.proof.repair;
 
+import dev.checkedraft.spec.proof.Definition;
+import dev.checkedraft.spec.proof.ExprReader;
+import dev.checkedraft.spec.proof.expression.Expr;
 import dev.checkedraft.spec.proof.repair.Branch.Choice;
 import dev.checkedraft.spec.syntax.SpecTree;
 import dev.checkedraft.spec.variant.ShippedNames;
-import java.util.Comparator;
 import java.util.HashSet;
 import java.util.LinkedHashMap;
 import java.util.List;
@@ -13,7 +15,6 @@ import java.util.function.UnaryOperator;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
 import org.checkerframework.checker.nullness.qual.Nullable;
-import tla2sany.semantic.OpDefNode;
 
 /** Adapts the proof's definitions to what a variant counts as an acknowledgement, a vote or a quorum. */
 final class Adaptation {
@@ -27,7 +28,7 @@ final class Adaptation {
     private final UnaryOperator<String> renaming;
 
     /** The new body of each adapted definition. */
-    private final Map<OpDefNode, Expr> bodies = new LinkedHashMap<>();
+    private final Map<Definition, Expr> bodies = new LinkedHashMap<>();
 
     /**
      * A message that the proof's definitions count.
@@ -49,29 +50,24 @@ final class Adaptation {
         this.renaming = renaming;
     }
 
-    private Stream<OpDefNode> definitions() {
-        return tree.definitions().stream()
-                .filter(definition -> definition.getLocation().source().equals(ShippedNames.PROOF))
-                .sorted(Comparator.comparingInt(
-                        definition -> definition.getLocation().beginLine()));
+    private Stream<Definition> definitions() {
+        return Definition.in(tree, ShippedNames.PROOF).stream();
     }
 
-    private Expr body(OpDefNode definition) {
+    private Expr body(Definition definition) {
         return bodies.containsKey(definition) ? bodies.get(definition) : new ExprReader(_ -> false).body(definition);
     }
 
     /** The adapted definitions as lines of TLA+. Empty if the variant counts what Raft does. */
-    Map<OpDefNode, String> adapted(Set<String> claims) {
+    Map<Definition, String> adapted(Set<String> claims) {
         COUNTED.forEach(counted -> widen(counted, claims));
         useQuorums();
-        Map<OpDefNode, String> lines = new LinkedHashMap<>();
+        Map<Definition, String> lines = new LinkedHashMap<>();
         bodies.forEach((definition, body) -> {
-            String parameters = Stream.of(definition.getParams())
-                    .map(parameter -> parameter.getName().toString())
-                    .collect(Collectors.joining(", "));
+            String parameters = String.join(", ", definition.parameters());
             lines.put(
                     definition,
-                    definition.getName() + (parameters.isEmpty() ? "" : "(" + parameters + ")") + " == " + body);
+                    definition.name() + (parameters.isEmpty() ? "" : "(" + parameters + ")") + " == " + body);
         });
         return lines;
     }
@@ -81,10 +77,10 @@ final class Adaptation {
     /** Lets each other message that a receiver counts like this one count in the proof too. */
     private void widen(Counted counted, Set<String> claims) {
         Expr type = Expr.string(counted.type);
-        List<OpDefNode> readers = definitions()
+        List<Definition> readers = definitions()
                 .filter(definition -> body(definition).contains(type))
                 .toList();
-        Map<OpDefNode, Expr> originals =
+        Map<Definition, Expr> originals =
                 readers.stream().collect(Collectors.toMap(definition -> definition, this::body));
         Set<String> seen = new HashSet<>(Set.of("", counted.type));
         for (Branch branch : branches) {
@@ -112,9 +108,7 @@ final class Adaptation {
                     }
                     return part.equals(type) ? Expr.string(branch.call().type()) : null;
                 });
-                String joint = claims.contains(reader.getName().toString())
-                        ? Expr.AND
-                        : original.is("\\union") ? "\\union" : Expr.OR;
+                String joint = claims.contains(reader.name()) ? Expr.AND : original.is("\\union") ? "\\union" : Expr.OR;
                 bodies.put(reader, Expr.of(joint, body(reader), copy));
             });
         }
@@ -142,18 +136,18 @@ final class Adaptation {
                         .filter(branch -> branch.after("role").is("Leader"))
                         .flatMap(branch -> branch.guards().stream()),
                 "votesGranted");
-        ExprReader expanding = new ExprReader(definition -> definition.getName().equals("LeaderCommit"));
+        ExprReader expanding = new ExprReader(definition -> definition.name().equals("LeaderCommit"));
         Expr ofAcks = quorum(
                 branches.stream()
                         .map(branch -> branch.call().action())
                         .distinct()
                         .flatMap(action ->
-                                expanding.body(tree.definition(action)).parts())
+                                expanding.body(Definition.of(tree, action)).parts())
                         .filter(part -> part.is("$SubsetOf") || part.is(Expr.AND))
                         .flatMap(part -> part.arguments().getLast().conjuncts().stream()),
                 "matchIndex");
         definitions().forEach(definition -> {
-            Expr quorum = definition.getName().equals(renaming.apply(CHOSEN)) ? ofAcks : ofVotes;
+            Expr quorum = definition.name().equals(renaming.apply(CHOSEN)) ? ofAcks : ofVotes;
             Expr body = body(definition);
             if (quorum != null && !quorum.is("IsMajority") && body.mentions(List.of("IsMajority"))) {
                 bodies.put(

@@ -1,7 +1,9 @@
 package dev.checkedraft.spec.proof.repair;
 
+import dev.checkedraft.spec.proof.Definition;
+import dev.checkedraft.spec.proof.ExprReader;
+import dev.checkedraft.spec.proof.expression.Expr;
 import dev.checkedraft.spec.proof.smt.Lists;
-import dev.checkedraft.spec.syntax.Nodes;
 import dev.checkedraft.spec.syntax.SpecTree;
 import java.util.ArrayList;
 import java.util.LinkedHashMap;
@@ -10,9 +12,6 @@ import java.util.Map;
 import java.util.Objects;
 import java.util.stream.Stream;
 import org.checkerframework.checker.nullness.qual.Nullable;
-import tla2sany.semantic.FormalParamNode;
-import tla2sany.semantic.LevelConstants;
-import tla2sany.semantic.SemanticNode;
 
 /**
  * One way through an action of Raft.tla, as expressions in the action's parameters. The repair derives lemmas, hints and case
@@ -42,7 +41,7 @@ record Branch(Call call, List<Expr> guards, Map<String, Expr> updates) {
             return parameters().stream()
                     .filter(name -> !Objects.equals(name, message))
                     .findFirst()
-                    .orElse(message == null ? ExprReader.UNKNOWN : message.field("to"));
+                    .orElse(message == null ? Expr.UNKNOWN : message.field("to"));
         }
 
         /** The parameter for the handled message; null if there is none. */
@@ -108,29 +107,13 @@ record Branch(Call call, List<Expr> guards, Map<String, Expr> updates) {
     /** The branches of all actions of a spec. */
     static List<Branch> of(SpecTree tree) {
         List<Call> calls = new ArrayList<>();
-        ExprReader ofNext = new ExprReader(definition -> dispatches(definition.getBody()));
-        addCalls(tree, ofNext.body(tree.definition("Next")), List.of(), "", calls);
-        ExprReader reader = new ExprReader(definition -> Nodes.level(definition.getBody()) >= LevelConstants.ActionLevel
-                || Nodes.operator(definition.getBody()).equals(Expr.RECORD));
+        ExprReader ofNext = new ExprReader(Definition::dispatches);
+        addCalls(tree, ofNext.body(Definition.of(tree, "Next")), List.of(), "", calls);
+        ExprReader reader = new ExprReader(definition -> definition.isAction() || definition.isRecord());
         return calls.stream()
-                .flatMap(call ->
-                        new Branch(call, List.of(), Map.of()).then(reader.body(tree.definition(call.action))).stream())
+                .flatMap(call -> new Branch(call, List.of(), Map.of())
+                        .then(reader.body(Definition.of(tree, call.action))).stream())
                 .toList();
-    }
-
-    /** Whether a definition only chooses among actions, as {@code Receive} does. */
-    private static boolean dispatches(SemanticNode body) {
-        String operator = Nodes.operator(body);
-        Stream<SemanticNode> arms;
-        if (operator.equals("$Case")) {
-            arms = Stream.of(Nodes.arguments(body)).map(arm -> Nodes.arguments(arm)[1]);
-        } else if (operator.equals(Expr.EXISTS) || Nodes.isDisjunction(body)) {
-            arms = Stream.of(Nodes.arguments(body));
-        } else {
-            return false;
-        }
-        return Nodes.level(body) >= LevelConstants.ActionLevel
-                && arms.allMatch(arm -> Nodes.ownDefinition(arm) != null || dispatches(arm));
     }
 
     private static void addCalls(SpecTree tree, Expr next, List<Expr> scope, String type, List<Call> calls) {
@@ -145,12 +128,11 @@ record Branch(Call call, List<Expr> guards, Map<String, Expr> updates) {
             }
             default -> {
                 if (tree.defines(next.operator())
-                        && !SpecTree.isStandard(tree.definition(next.operator()))
+                        && !Definition.of(tree, next.operator()).isStandard()
                         && next.operator().matches("\\w+")) {
                     Map<Expr, Expr> arguments = new LinkedHashMap<>();
-                    for (FormalParamNode parameter :
-                            tree.definition(next.operator()).getParams()) {
-                        arguments.put(Expr.leaf(parameter.getName().toString()), next.argument(arguments.size()));
+                    for (String parameter : Definition.of(tree, next.operator()).parameters()) {
+                        arguments.put(Expr.leaf(parameter), next.argument(arguments.size()));
                     }
                     calls.add(new Call(next.operator(), arguments, scope, type));
                 }
@@ -172,7 +154,7 @@ record Branch(Call call, List<Expr> guards, Map<String, Expr> updates) {
 
     /** The branches that continue this one with a conjunct of the action. */
     private List<Branch> then(Expr conjunct) {
-        if (conjunct.equals(ExprReader.UNKNOWN)) {
+        if (conjunct.equals(Expr.UNKNOWN)) {
             return List.of();
         } else if (!isAction(conjunct)) {
             return List.of(new Branch(call, Lists.join(guards, conjunct.conjuncts()), updates));
@@ -195,7 +177,7 @@ record Branch(Call call, List<Expr> guards, Map<String, Expr> updates) {
             case Expr.IF ->
                 Lists.join(
                         then(Expr.and(List.of(conjunct.argument(0), conjunct.argument(1)))),
-                        conjunct.argument(2).equals(ExprReader.UNKNOWN)
+                        conjunct.argument(2).equals(Expr.UNKNOWN)
                                 ? List.of()
                                 : then(Expr.and(List.of(conjunct.argument(0).negated(), conjunct.argument(2)))));
             case "=" -> {

@@ -1,6 +1,9 @@
 package dev.checkedraft.spec.proof.repair;
 
+import dev.checkedraft.spec.proof.Definition;
+import dev.checkedraft.spec.proof.ExprReader;
 import dev.checkedraft.spec.proof.Workbench;
+import dev.checkedraft.spec.proof.expression.Expr;
 import dev.checkedraft.spec.proof.smt.Lists;
 import java.util.ArrayList;
 import java.util.Collections;
@@ -55,7 +58,7 @@ final class FactRanking {
         return symbols.computeIfAbsent(
                 plain(fact),
                 name -> new ExprReader(_ -> false)
-                        .body(bench.tree().definition(name))
+                        .body(Definition.of(bench.tree(), name))
                         .parts()
                         .map(Expr::operator)
                         .filter(symbol -> symbol.matches("\"?\\w{3,}\"?")

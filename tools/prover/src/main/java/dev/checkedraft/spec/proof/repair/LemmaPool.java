@@ -4,8 +4,10 @@ import static dev.checkedraft.spec.proof.repair.ProofFolder.FACTS;
 import static dev.checkedraft.spec.proof.repair.ProofFolder.FACTS_PROOF;
 import static dev.checkedraft.spec.proof.repair.ProofFolder.PROOF;
 
+import dev.checkedraft.spec.proof.Definition;
+import dev.checkedraft.spec.proof.ExprReader;
+import dev.checkedraft.spec.proof.expression.Expr;
 import dev.checkedraft.spec.result.SourceText;
-import dev.checkedraft.spec.syntax.Nodes;
 import dev.checkedraft.spec.syntax.SpecTree;
 import java.io.IOException;
 import java.nio.file.Files;
@@ -18,9 +20,6 @@ import java.util.List;
 import java.util.Map;
 import java.util.Set;
 import java.util.stream.Collectors;
-import tla2sany.semantic.LevelConstants;
-import tla2sany.semantic.OpDefNode;
-import tla2sany.semantic.SemanticNode;
 import tools.jackson.databind.node.ObjectNode;
 
 /** The lemmas that a repair may add to the proof: the optional ones of RaftFacts.tla, the proposed ones, and the user's. */
@@ -64,8 +63,7 @@ final class LemmaPool {
                 .filter(name -> facts.defines(name) && !facts.knows(name + "Lemma"))
                 .forEach(name -> names.put(name, name + "Lemma"));
         PlanFile plan = PlanFile.read(folder.planFile(FACTS_PROOF), formula -> ProofText.renamed(formula, names));
-        ExprReader reader =
-                new ExprReader(definition -> definition.getLocation().source().equals(FACTS));
+        ExprReader reader = new ExprReader(definition -> definition.module().equals(FACTS));
         names.forEach((name, copy) -> {
             ObjectNode entry = plan.entry(copy);
             entries.put(copy, entry);
@@ -74,7 +72,7 @@ final class LemmaPool {
                     new Lemma(
                             Lemma.Origin.FACTS,
                             "",
-                            reader.body(facts.definition(name)).toString(),
+                            reader.body(Definition.of(facts, name)).toString(),
                             "",
                             entry.path("sort").asString("").equals("consequence"),
                             List.of()));
@@ -115,23 +113,17 @@ final class LemmaPool {
     /** Moves the user's definitions into the proof's module. Each state predicate without parameters is a lemma. */
     private void addUserLemmas() throws IOException {
         SpecTree own = folder.tree(VariantRepair.LEMMAS);
-        for (SemanticNode statement : own.statements(Set.of())) {
-            if (statement.getLocation().source().equals(VariantRepair.LEMMAS)) {
-                throw new IOException(Nodes.place(statement) + ": this module may only have definitions:"
-                        + " move a THEOREM to RaftProperties.tla, and an ASSUME to Raft.tla");
-            }
+        List<String> statements = Definition.statementsIn(own, VariantRepair.LEMMAS);
+        if (!statements.isEmpty()) {
+            throw new IOException(statements.getFirst() + ": this module may only have definitions:"
+                    + " move a THEOREM to RaftProperties.tla, and an ASSUME to Raft.tla");
         }
-        List<OpDefNode> definitions = own.definitions().stream()
-                .filter(definition -> definition.getLocation().source().equals(VariantRepair.LEMMAS))
-                .sorted(Comparator.comparingInt(
-                        definition -> definition.getLocation().beginLine()))
-                .toList();
         ExprReader reader = new ExprReader(_ -> false);
-        for (OpDefNode definition : definitions) {
-            String name = definition.getName().toString();
+        for (Definition definition : Definition.in(own, VariantRepair.LEMMAS)) {
+            String name = definition.name();
             base = base.plus(own.lines(name));
             lemmas.remove(name);
-            if (definition.getArity() == 0 && Nodes.level(definition.getBody()) == LevelConstants.VariableLevel) {
+            if (definition.isOfState()) {
                 Expr body = reader.body(definition);
                 String type = body.parts()
                         .map(Expr::operator)
@@ -144,7 +136,7 @@ final class LemmaPool {
                         new Lemma(
                                 Lemma.Origin.USER,
                                 type.replace("\"", ""),
-                                own.text(definition.getBody()),
+                                definition.text(own),
                                 folder.rename(model),
                                 false,
                                 List.of()));

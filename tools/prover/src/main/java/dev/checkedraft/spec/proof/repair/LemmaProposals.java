@@ -2,6 +2,9 @@ package dev.checkedraft.spec.proof.repair;
 
 import static java.nio.charset.StandardCharsets.UTF_8;
 
+import dev.checkedraft.spec.proof.Definition;
+import dev.checkedraft.spec.proof.ExprReader;
+import dev.checkedraft.spec.proof.expression.Expr;
 import dev.checkedraft.spec.proof.repair.Branch.Choice;
 import dev.checkedraft.spec.proof.smt.Lists;
 import dev.checkedraft.spec.syntax.SpecTree;
@@ -134,7 +137,7 @@ final class LemmaProposals {
      */
     private List<Lemma> postconditions(Branch branch, Expr message) {
         Map<String, Expr> fields = message.fields();
-        Expr type = fields.getOrDefault("type", ExprReader.UNKNOWN);
+        Expr type = fields.getOrDefault("type", Expr.UNKNOWN);
         if (!fields.keySet().containsAll(List.of("term", "from"))
                 || !type.operator().startsWith("\"")) {
             return List.of();
@@ -156,7 +159,7 @@ final class LemmaProposals {
         return facts.stream()
                 .filter(fact -> fact.contains(MESSAGE)
                         && fact.isClosed()
-                        && !fact.contains(ExprReader.UNKNOWN)
+                        && !fact.contains(Expr.UNKNOWN)
                         && !fact.mentions(parameters))
                 .map(fact -> Lemma.proposed(
                         name,
@@ -236,7 +239,7 @@ final class LemmaProposals {
                     Expr formula = branch.call()
                             .forAll(Expr.of("=>", guard, at(invariant, server).replace(after)));
                     if (formula.isClosed()
-                            && !formula.mentions(List.of(ExprReader.UNKNOWN.operator(), "LeaderCommit", "'"))) {
+                            && !formula.mentions(List.of(Expr.UNKNOWN.operator(), "LeaderCommit", "'"))) {
                         all.add(Lemma.proposed(branch.call().type(), formula.toString(), invariant, true));
                     }
                 }
@@ -248,10 +251,10 @@ final class LemmaProposals {
     /** An invariant of the form {@code \A i \in Server : P}, for one server. */
     private Expr at(String invariant, Expr server) {
         Expr whole = tree.defines(invariant)
-                ? new ExprReader(_ -> false).body(tree.definition(invariant))
-                : ExprReader.UNKNOWN;
+                ? new ExprReader(_ -> false).body(Definition.of(tree, invariant))
+                : Expr.UNKNOWN;
         if (!whole.is(Expr.FORALL)) {
-            return ExprReader.UNKNOWN;
+            return Expr.UNKNOWN;
         }
         int count = whole.bound().size();
         Expr rest = count == 1

@@ -1,5 +1,6 @@
 package dev.checkedraft.spec.proof.repair;
 
+import dev.checkedraft.spec.proof.Definition;
 import dev.checkedraft.spec.result.SourceText;
 import java.io.IOException;
 import java.nio.file.Files;
@@ -13,8 +14,6 @@ import java.util.regex.MatchResult;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 import java.util.stream.Collectors;
-import tla2sany.semantic.OpDefNode;
-import tla2sany.st.Location;
 
 /** The text of the proof's module, to which the repair adds lemmas, and in which it replaces definitions. Immutable. */
 record ProofText(List<String> lines) {
@@ -61,11 +60,11 @@ record ProofText(List<String> lines) {
     }
 
     /** The module with a definition on one line. The other lines keep their numbers, so that the syntax tree stays valid for them. */
-    ProofText replacing(OpDefNode definition, String text) {
-        Location at = definition.getLocation();
+    ProofText replacing(Definition definition, String text) {
+
         List<String> all = new ArrayList<>(lines);
-        Collections.fill(all.subList(at.beginLine() - 1, at.endLine()), "");
-        all.set(at.beginLine() - 1, text);
+        Collections.fill(all.subList(definition.firstLine() - 1, definition.lastLine()), "");
+        all.set(definition.firstLine() - 1, text);
         return new ProofText(all);
     }
 }

@@ -1,5 +1,8 @@
 package dev.checkedraft.spec.proof.repair;
 
+import dev.checkedraft.spec.proof.Definition;
+import dev.checkedraft.spec.proof.ExprReader;
+import dev.checkedraft.spec.proof.expression.Expr;
 import dev.checkedraft.spec.proof.smt.Lists;
 import dev.checkedraft.spec.syntax.SpecTree;
 import java.util.ArrayList;
@@ -24,9 +27,9 @@ record Subject(String name, String binder, Map<String, List<String>> holes, List
     /** The subjects of a spec, from the types in {@code WellTypedMessages} and {@code TypeOK}. */
     static List<Subject> of(SpecTree tree) {
         ExprReader reader = new ExprReader(definition ->
-                definition.getArity() == 0 && !definition.getName().equals("Entry"));
+                definition.parameters().isEmpty() && !definition.name().equals("Entry"));
         List<Subject> all = new ArrayList<>();
-        reader.body(tree.definition("WellTypedMessages"))
+        reader.body(Definition.of(tree, "WellTypedMessages"))
                 .parts()
                 .filter(part -> part.is(Expr.RECORDS) && part.fields().containsKey("type"))
                 .forEach(records -> records.fields()
@@ -35,7 +38,7 @@ record Subject(String name, String binder, Map<String, List<String>> holes, List
                         .forEach(type -> all.add(ofMessages(type.operator(), records.fields()))));
         Map<String, Expr> ofOne = new LinkedHashMap<>();
         Map<String, Expr> ofTwo = new LinkedHashMap<>();
-        for (Expr typing : reader.body(tree.definition("TypeOK")).conjuncts()) {
+        for (Expr typing : reader.body(Definition.of(tree, "TypeOK")).conjuncts()) {
             if (typing.is("\\in") && isOnServers(typing.argument(1))) {
                 Expr values = typing.argument(1).argument(1);
                 String variable = typing.argument(0).operator();

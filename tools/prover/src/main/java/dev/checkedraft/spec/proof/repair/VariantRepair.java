@@ -4,6 +4,7 @@ import static dev.checkedraft.spec.proof.repair.ProofFolder.FACTS_PROOF;
 import static dev.checkedraft.spec.proof.repair.ProofFolder.PROOF;
 
 import dev.checkedraft.spec.manifest.SpecFiles;
+import dev.checkedraft.spec.proof.Definition;
 import dev.checkedraft.spec.proof.Obligation;
 import dev.checkedraft.spec.proof.Proof;
 import dev.checkedraft.spec.proof.ProofVerdict;
@@ -26,7 +27,6 @@ import java.util.Set;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
 import org.checkerframework.checker.nullness.qual.Nullable;
-import tla2sany.semantic.OpDefNode;
 
 /**
  * Repairs the proof of an edited Raft.tla, in a copy of the spec folder.
@@ -90,10 +90,7 @@ public final class VariantRepair {
         SpecTree shipped = folder.shippedTree(PROOF);
         List<Branch> branches = Branch.of(tree);
         // A theorem in the proof's module may use its definitions, which then have to stay.
-        boolean isAdapted = mayAdapt
-                && tree.theorems("").stream()
-                        .noneMatch(theorem -> theorem.getLocation().source().equals(PROOF))
-                && adapt(tree, branches);
+        boolean isAdapted = mayAdapt && Definition.statementsIn(tree, PROOF).isEmpty() && adapt(tree, branches);
         Set<Cell> cells = isAdapted ? folder.openCells(PROOF, servers) : open;
         PlanFile written = folder.plan(PROOF);
         LemmaPool pool = new LemmaPool(folder, tree, branches, shipped);
@@ -137,14 +134,14 @@ public final class VariantRepair {
 
     /** Adapts the proof's definitions. Returns whether that has changed any. */
     private boolean adapt(SpecTree tree, List<Branch> branches) throws IOException {
-        Map<OpDefNode, String> adapted = new Adaptation(tree, branches, folder::rename)
+        Map<Definition, String> adapted = new Adaptation(tree, branches, folder::rename)
                 .adapted(Set.copyOf(folder.plan(PROOF).claimNames()));
         if (adapted.isEmpty()) {
             return false;
         }
         ProofText before = folder.text(PROOF);
         ProofText text = before;
-        for (Map.Entry<OpDefNode, String> definition : adapted.entrySet()) {
+        for (Map.Entry<Definition, String> definition : adapted.entrySet()) {
             text = text.replacing(definition.getKey(), definition.getValue());
         }
         folder.write(PROOF, text);
@@ -229,7 +226,7 @@ public final class VariantRepair {
                 unproved.put(claim, reason);
             } else if (lemma == null && (stuck == null || repair.dropped().containsKey(claim))) {
                 lines.add("dropped, because " + reason + ": " + claim + " == "
-                        + bench.tree().text(bench.tree().definition(claim).getBody()));
+                        + Definition.of(bench.tree(), claim).text(bench.tree()));
             } else if (lemma != null && lemma.origin() == Lemma.Origin.USER) {
                 lines.add("not used: " + claim + ", because " + reason);
             }

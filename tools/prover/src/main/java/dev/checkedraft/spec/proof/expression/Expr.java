@@ -1,4 +1,4 @@
-package dev.checkedraft.spec.proof.repair;
+package dev.checkedraft.spec.proof.expression;
 
 import java.util.Collection;
 import java.util.LinkedHashMap;
@@ -12,44 +12,47 @@ import java.util.stream.Stream;
 import org.checkerframework.checker.nullness.qual.Nullable;
 
 /**
- * A TLA+ expression that can be rewritten and printed, which SANY's syntax tree cannot. {@link ExprReader} creates it.
+ * A TLA+ expression that can be rewritten and printed, which SANY's syntax tree cannot.
  *
  * @param operator SANY's name of the operator, such as {@code $FcnApply}; for a leaf, its text
  * @param bound the names that a quantifier binds, one for each of its first arguments, which are their sets
  */
-record Expr(String operator, List<Expr> arguments, List<String> bound) {
-    static final String APPLY = "$FcnApply";
-    static final String FIELD = "$RcdSelect";
-    static final String IF = "$IfThenElse";
-    static final String AND = "\\land";
-    static final String OR = "\\lor";
-    static final String NOT = "\\lnot";
-    static final String FORALL = "$BoundedForall";
-    static final String EXISTS = "$BoundedExists";
+public record Expr(String operator, List<Expr> arguments, List<String> bound) {
+    public static final String APPLY = "$FcnApply";
+    public static final String FIELD = "$RcdSelect";
+    public static final String IF = "$IfThenElse";
+    public static final String AND = "\\land";
+    public static final String OR = "\\lor";
+    public static final String NOT = "\\lnot";
+    public static final String FORALL = "$BoundedForall";
+    public static final String EXISTS = "$BoundedExists";
 
     /** A function with one changed value. The arguments are the function, the argument and the value. */
-    static final String EXCEPT = "$Except";
+    public static final String EXCEPT = "$Except";
 
     /** A record or a set of records. The arguments alternate between a field's name and its value or set. */
-    static final String RECORD = "$RcdConstructor";
+    public static final String RECORD = "$RcdConstructor";
 
-    static final String RECORDS = "$SetOfRcds";
+    public static final String RECORDS = "$SetOfRcds";
 
-    static final Expr TRUE = leaf("TRUE");
+    public static final Expr TRUE = leaf("TRUE");
 
-    static Expr leaf(String text) {
+    /** Stands for what an {@link Expr} cannot express. It is no valid TLA+, so a proposal with it is discarded. */
+    public static final Expr UNKNOWN = leaf("?");
+
+    public static Expr leaf(String text) {
         return new Expr(text, List.of(), List.of());
     }
 
-    static Expr string(String text) {
+    public static Expr string(String text) {
         return leaf('"' + text + '"');
     }
 
-    static Expr of(String operator, Expr... arguments) {
+    public static Expr of(String operator, Expr... arguments) {
         return new Expr(operator, List.of(arguments), List.of());
     }
 
-    static Expr and(List<Expr> parts) {
+    public static Expr and(List<Expr> parts) {
         List<Expr> all = parts.stream()
                 .flatMap(part -> part.conjuncts().stream())
                 .distinct()
@@ -57,19 +60,19 @@ record Expr(String operator, List<Expr> arguments, List<String> bound) {
         return all.isEmpty() ? TRUE : all.size() == 1 ? all.getFirst() : new Expr(AND, all, List.of());
     }
 
-    boolean is(String name) {
+    public boolean is(String name) {
         return operator.equals(name);
     }
 
-    Expr argument(int index) {
+    public Expr argument(int index) {
         return arguments.get(index);
     }
 
-    Expr negated() {
+    public Expr negated() {
         return is(NOT) ? argument(0) : of(NOT, this);
     }
 
-    List<Expr> conjuncts() {
+    public List<Expr> conjuncts() {
         if (equals(TRUE)) {
             return List.of();
         }
@@ -79,16 +82,16 @@ record Expr(String operator, List<Expr> arguments, List<String> bound) {
     }
 
     /** This function's value at an argument. An EXCEPT at the same argument is resolved. */
-    Expr at(Expr index) {
+    public Expr at(Expr index) {
         return is(EXCEPT) && argument(1).equals(index) ? argument(2) : of(APPLY, this, index);
     }
 
-    Expr field(String name) {
+    public Expr field(String name) {
         return of(FIELD, this, leaf(name));
     }
 
     /** The fields of a record or a set of records. */
-    Map<String, Expr> fields() {
+    public Map<String, Expr> fields() {
         Map<String, Expr> fields = new LinkedHashMap<>();
         for (int k = 0; k < arguments.size(); k += 2) {
             fields.put(argument(k).operator, argument(k + 1));
@@ -102,7 +105,7 @@ record Expr(String operator, List<Expr> arguments, List<String> bound) {
     }
 
     /** This expression and all its subexpressions, outermost first. */
-    Stream<Expr> parts() {
+    public Stream<Expr> parts() {
         return Stream.concat(
                 Stream.of(this),
                 IntStream.range(0, arguments.size())
@@ -111,28 +114,28 @@ record Expr(String operator, List<Expr> arguments, List<String> bound) {
                         .flatMap(k -> argument(k).parts()));
     }
 
-    boolean contains(Expr part) {
+    public boolean contains(Expr part) {
         return parts().anyMatch(part::equals);
     }
 
     /** Whether one of these names occurs, as a leaf or as an operator. */
-    boolean mentions(Collection<String> names) {
+    public boolean mentions(Collection<String> names) {
         return parts().anyMatch(part -> names.contains(part.operator));
     }
 
     /** Whether every bound name in this expression is also bound here. */
-    boolean isClosed() {
+    public boolean isClosed() {
         Set<String> own = parts().flatMap(part -> part.bound.stream()).collect(Collectors.toSet());
         return parts().allMatch(part -> !ExprText.isBound(part.operator) || own.contains(part.operator));
     }
 
     /** Replaces the outermost subexpressions that are keys of the map. */
-    Expr replace(Map<Expr, Expr> replacements) {
+    public Expr replace(Map<Expr, Expr> replacements) {
         return rewrite(replacements::get);
     }
 
     /** Replaces the outermost subexpressions for which {@code rule} returns another, and not null. */
-    Expr rewrite(Function<Expr, @Nullable Expr> rule) {
+    public Expr rewrite(Function<Expr, @Nullable Expr> rule) {
         Expr replaced = rule.apply(this);
         if (replaced != null) {
             return replaced;

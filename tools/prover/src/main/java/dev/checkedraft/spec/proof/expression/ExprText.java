@@ -1,4 +1,4 @@
-package dev.checkedraft.spec.proof.repair;
+package dev.checkedraft.spec.proof.expression;
 
 import java.util.ArrayList;
 import java.util.HashMap;
@@ -8,9 +8,9 @@ import java.util.Set;
 import java.util.stream.Collectors;
 
 /** Prints an {@link Expr} as one line of TLA+. Bound names are made unique, since TLA+ lets no name shadow another. */
-final class ExprText {
+public final class ExprText {
     /** Separates a bound name from the number that tells it from others with the same name. */
-    static final String NUMBERED = "#";
+    public static final String NUMBERED = "#";
 
     /** The level of a name, a call or anything in brackets, which never needs parentheses. */
     private static final int ATOM = 9;
@@ -75,7 +75,7 @@ final class ExprText {
         return Map.entry(operator, new Infix(sign, level));
     }
 
-    static boolean isBound(String name) {
+    public static boolean isBound(String name) {
         return name.contains(NUMBERED) && !name.startsWith("\"");
     }
 
@@ -84,7 +84,7 @@ final class ExprText {
     }
 
     /** Like {@link #of}, in parentheses unless the expression is safe as any operand. */
-    static String operand(Expr expr) {
+    public static String operand(Expr expr) {
         return level(expr) == ATOM ? of(expr) : "(" + of(expr) + ")";
     }
 

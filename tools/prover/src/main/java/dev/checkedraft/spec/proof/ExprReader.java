@@ -1,5 +1,7 @@
-package dev.checkedraft.spec.proof.repair;
+package dev.checkedraft.spec.proof;
 
+import dev.checkedraft.spec.proof.expression.Expr;
+import dev.checkedraft.spec.proof.expression.ExprText;
 import dev.checkedraft.spec.syntax.Nodes;
 import java.util.ArrayList;
 import java.util.HashMap;
@@ -21,17 +23,14 @@ import tla2sany.semantic.StringNode;
 import tla2sany.semantic.SymbolNode;
 
 /** Turns SANY's syntax tree into an {@link Expr}. It expands each LET, and the definitions that the caller selects. */
-final class ExprReader {
-    /** Stands for an expression that an {@link Expr} cannot express. It is no valid TLA+, so a proposal with it is discarded. */
-    static final Expr UNKNOWN = Expr.leaf("?");
-
+public final class ExprReader {
     private static final Set<String> BINDERS =
             Set.of(Expr.FORALL, Expr.EXISTS, "$BoundedChoose", "$SubsetOf", "$SetOfAll", "$FcnConstructor");
 
     private static final Set<String> PLAIN =
             Set.of(Expr.APPLY, Expr.IF, "$SetEnumerate", "$Tuple", "$SetOfFcns", "$CartesianProd");
 
-    private final Predicate<OpDefNode> isExpanded;
+    private final Predicate<Definition> isExpanded;
 
     /** The definitions of the LETs read so far, which have no name outside. */
     private final Set<OpDefNode> local = new HashSet<>();
@@ -53,13 +52,13 @@ final class ExprReader {
         }
     }
 
-    ExprReader(Predicate<OpDefNode> isExpanded) {
+    public ExprReader(Predicate<Definition> isExpanded) {
         this.isExpanded = isExpanded;
     }
 
     /** The body of a definition, in which its parameters are leaves. */
-    Expr body(OpDefNode definition) {
-        return read(definition.getBody(), new Scope(Map.of(), UNKNOWN));
+    public Expr body(Definition definition) {
+        return read(definition.node().getBody(), new Scope(Map.of(), Expr.UNKNOWN));
     }
 
     private Expr read(SemanticNode node, Scope scope) {
@@ -73,7 +72,7 @@ final class ExprReader {
                 yield read(let.getBody(), scope);
             }
             case OpApplNode application -> application(application, scope);
-            default -> UNKNOWN;
+            default -> Expr.UNKNOWN;
         };
     }
 
@@ -87,10 +86,10 @@ final class ExprReader {
         OpDefNode definition = Nodes.ownDefinition(node);
         Expr known = scope.names.get(node.getOperator());
         if (known != null) {
-            return args.isEmpty() ? known : UNKNOWN;
-        } else if (definition != null && (local.contains(definition) || isExpanded.test(definition))) {
+            return args.isEmpty() ? known : Expr.UNKNOWN;
+        } else if (definition != null && (local.contains(definition) || isExpanded.test(new Definition(definition)))) {
             return definition.getInRecursive()
-                    ? UNKNOWN
+                    ? Expr.UNKNOWN
                     : read(definition.getBody(), scope.with(List.of(definition.getParams()), all(args, scope)));
         } else if (BINDERS.contains(name)) {
             return binding(name, node, scope);
@@ -114,7 +113,9 @@ final class ExprReader {
             case Expr.EXCEPT -> except(args, scope);
             case "$Case" -> cases(args, scope);
             default ->
-                name.startsWith("$") && !PLAIN.contains(name) ? UNKNOWN : new Expr(name, all(args, scope), List.of());
+                name.startsWith("$") && !PLAIN.contains(name)
+                        ? Expr.UNKNOWN
+                        : new Expr(name, all(args, scope), List.of());
         };
     }
 
@@ -124,7 +125,7 @@ final class ExprReader {
         List<Expr> arguments = new ArrayList<>();
         for (int k = 0; k < node.getBdedQuantBounds().length; k++) {
             if (node.isBdedQuantATuple()[k]) {
-                return UNKNOWN;
+                return Expr.UNKNOWN;
             }
             for (FormalParamNode symbol : node.getBdedQuantSymbolLists()[k]) {
                 symbols.add(symbol);
@@ -138,9 +139,9 @@ final class ExprReader {
         return new Expr(operator, arguments, names);
     }
 
-    /** A CASE as nested IFs. Without OTHER, the last is followed by {@link #UNKNOWN}. */
+    /** A CASE as nested IFs. Without OTHER, the last is followed by {@link Expr#UNKNOWN}. */
     private Expr cases(List<SemanticNode> arms, Scope scope) {
-        Expr rest = UNKNOWN;
+        Expr rest = Expr.UNKNOWN;
         for (SemanticNode arm : arms.reversed()) {
             SemanticNode[] pair = Nodes.arguments(arm);
             Expr value = read(pair[1], scope);
