@@ -378,7 +378,8 @@ final class ProveCommand implements Callable<Integer> {
     private int runVariant(VariantProving variant, SpecProving written) throws IOException, InterruptedException {
         long start = System.nanoTime();
         boolean claimsRefinement = written.proof().hasRefinement() || written.leftOut() != null;
-        if (!(variant.prepare(written) instanceof VariantProving.Prepared prepared)) {
+        VariantProving.Prepared prepared = variant.prepare(written);
+        if (prepared == null) {
             isAbandoned = true;
             return ExitCode.FAILED;
         }

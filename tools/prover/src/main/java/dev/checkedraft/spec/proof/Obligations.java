@@ -299,7 +299,7 @@ final class Obligations {
         SpecConstants.of(spec.tree, instance.getInstantiatedModule())
                 .typings()
                 .forEach(typing -> assumptions.add(typing.in(instance)));
-        return assumptions;
+        return List.copyOf(assumptions);
     }
 
     /** The substitutions of the inherited INSTANCE. {@link Claims} has checked that a refinement names its next-state relation. */

@@ -76,15 +76,16 @@ final class CellSearch {
                 .filter(one -> !keys.dropped().contains(one.getKey()))
                 .map(one -> one.getValue().formula())
                 .collect(Collectors.toSet());
-        return claim -> !keys.dropped().contains(claim)
-                && !(lemmas.get(claim) instanceof Lemma lemma
-                        && lemma.stronger().stream().anyMatch(live::contains));
+        return claim -> {
+            Lemma lemma = lemmas.get(claim);
+            return !keys.dropped().contains(claim)
+                    && (lemma == null || lemma.stronger().stream().noneMatch(live::contains));
+        };
     }
 
     private static String messageType(Context context, Cell cell) {
-        return cell.action().isEmpty() && context.lemmas.get(cell.claim()) instanceof Lemma lemma
-                ? lemma.subject()
-                : context.hints.handledBy(cell.action());
+        Lemma lemma = context.lemmas.get(cell.claim());
+        return (cell.action().isEmpty() && lemma != null) ? lemma.subject() : context.hints.handledBy(cell.action());
     }
 
     private boolean isOver() {

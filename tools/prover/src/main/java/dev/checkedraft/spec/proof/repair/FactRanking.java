@@ -76,8 +76,7 @@ final class FactRanking {
     List<String> rank(String claim, String type, List<String> allowed, List<String> known) {
         List<String> order = new ArrayList<>(allowed.stream()
                 .filter(fact -> !fact.equals(claim) && isLikelyFor(fact, type))
-                .sorted(Comparator.comparing(
-                        fact -> !(lemmas.get(fact) instanceof Lemma lemma && lemma.origin() == Lemma.Origin.USER)))
+                .sorted(Comparator.comparing(fact -> !Lemma.isOfUser(lemmas.get(fact))))
                 .toList());
         Map<String, Double> familiar = new HashMap<>();
         Lists.join(order, known).forEach(fact -> symbolsOf(fact).forEach(symbol -> familiar.put(symbol, INDIRECT)));
@@ -97,7 +96,8 @@ final class FactRanking {
     }
 
     private boolean isLikelyFor(String fact, String type) {
-        return lemmas.get(fact) instanceof Lemma lemma
+        Lemma lemma = lemmas.get(fact);
+        return lemma != null
                 ? lemma.isLikelyFor(type)
                 : used.contains(fact)
                         && !fact.endsWith("'")

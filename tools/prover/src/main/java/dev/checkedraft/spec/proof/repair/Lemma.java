@@ -1,6 +1,7 @@
 package dev.checkedraft.spec.proof.repair;
 
 import java.util.List;
+import org.checkerframework.checker.nullness.qual.Nullable;
 
 /**
  * A lemma that the repair may add to the proof.
@@ -36,5 +37,9 @@ record Lemma(
     /** Whether a proof about a message of this type, or about none if that is empty, should try this lemma first. */
     boolean isLikelyFor(String type) {
         return origin == Origin.USER || (!type.isEmpty() && subject.equals(type));
+    }
+
+    static boolean isOfUser(@Nullable Lemma lemma) {
+        return lemma != null && lemma.origin == Origin.USER;
     }
 }

@@ -195,8 +195,7 @@ final class PlanRepair {
                 return searchBuiltIn(cell);
             } else if (cell.action().equals(DEFINED)) {
                 boolean isDefined = solving.provesAll(bench.definedness(cell.claim(), keys()), Solving.HIGH_LIMIT);
-                if (context.lemmas().get(cell.claim()) instanceof Lemma lemma
-                        && lemma.origin() == Lemma.Origin.USER
+                if (Lemma.isOfUser(context.lemmas().get(cell.claim()))
                         && !proofs.containsKey(new Cell(cell.claim(), "Init"))) {
                     consequences.add(cell.claim());
                 }
@@ -232,9 +231,12 @@ final class PlanRepair {
                 .toList();
         String type = context.hints().handledBy(cell.action());
         List<String> proposed = facts.stream()
-                .filter(fact -> context.lemmas().get(fact) instanceof Lemma lemma
-                        && !lemma.isConsequence()
-                        && (lemma.isLikelyFor(type) || lemma.subject().equals(Subject.SERVER)))
+                .filter(fact -> {
+                    Lemma lemma = context.lemmas().get(fact);
+                    return lemma != null
+                            && !lemma.isConsequence()
+                            && (lemma.isLikelyFor(type) || lemma.subject().equals(Subject.SERVER));
+                })
                 .toList();
         Stream<List<String>> offers =
                 Stream.concat(Stream.of(List.of(), proposed), facts.stream().map(List::of));

@@ -4,6 +4,7 @@ import java.util.ArrayList;
 import java.util.Collection;
 import java.util.List;
 import java.util.function.BiFunction;
+import org.checkerframework.checker.nullness.qual.NonNull;
 
 /** Operations on lists that the JDK lacks. */
 public final class Lists {
@@ -15,7 +16,7 @@ public final class Lists {
         return all;
     }
 
-    public static <T extends Object> List<T> without(Collection<T> all, T one) {
+    public static <T extends @NonNull Object> List<T> without(Collection<T> all, T one) {
         return all.stream().filter(other -> !one.equals(other)).toList();
     }
 

@@ -192,7 +192,7 @@ public final class SpecConstants {
             return true;
         }
         OpDefNode definition = Nodes.ownDefinition(set);
-        return definition != null && definition.getArity() == 0
+        return (definition != null && definition.getArity() == 0)
                 ? isSpelledOut(kind, definition.getBody())
                 : Nodes.operator(set).equals("$SetOfFcns") && isSpelledOut(function.result(), Nodes.arguments(set)[1]);
     }
