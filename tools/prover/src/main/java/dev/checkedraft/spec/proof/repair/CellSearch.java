@@ -218,6 +218,15 @@ final class CellSearch {
         Settings base = isOverloaded
                 ? start.using(start.uses().stream().filter(cell.claim()::equals).toList())
                 : start;
+        // Terms and roles alone often rule a step out, and the facts about logs would hide that from the solver.
+        Settings light = base.using(Stream.concat(
+                        base.uses().stream(),
+                        ranked.stream().filter(fact -> context.ranking.isOfElections(fact, messageType(context, cell))))
+                .distinct()
+                .toList());
+        if (solving.solve(with(goal, light), Solving.LIMIT) == Result.PROVED) {
+            return fewest(goal, light, Solving.LIMIT);
+        }
         List<String> order = Lists.join(start.uses(), ranked);
         nearMisses.clear();
         if (isOverloaded) {

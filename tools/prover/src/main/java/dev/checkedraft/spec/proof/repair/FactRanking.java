@@ -27,6 +27,9 @@ final class FactRanking {
     /** What a fact gains from being used elsewhere in the plan, and loses if it is primed. */
     private static final double BONUS = 0.25;
 
+    private static final Set<String> OF_LOGS =
+            Set.of("log", "termLog", "committed", "commitIndex", "Chosen", "Acked", "Agree", "Holds");
+
     private final Workbench bench;
 
     /** The lemmas that the proof did not have, by name. */
@@ -93,6 +96,14 @@ final class FactRanking {
                     .forEach(symbol -> familiar.putIfAbsent(symbol, INDIRECT));
         }
         return order;
+    }
+
+    /** Whether a fact says only who has voted or led in which term, or is a lemma of that kind about this type of message. */
+    boolean isOfElections(String fact, String type) {
+        boolean isOfState = !fact.endsWith("'") && !bench.isStep(fact);
+        return isOfState
+                && (!lemmas.containsKey(fact) || isLikelyFor(fact, type))
+                && Collections.disjoint(symbolsOf(fact), OF_LOGS);
     }
 
     private boolean isLikelyFor(String fact, String type) {
