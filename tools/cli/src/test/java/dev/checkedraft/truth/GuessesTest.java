@@ -73,6 +73,7 @@ class GuessesTest {
         "received-guessed-term, list its entries",
         "some-earlier-votes, give its role and votesGranted",
         "late-response-of-earlier-term, start the trace earlier",
+        "forgotten-vote, report all fields of msg",
         "guessed-entries-in-flight, report all fields of msg"
     })
     void correctTraceThatContradictsAGuessIsUndecided(String name, String advice) throws IOException {

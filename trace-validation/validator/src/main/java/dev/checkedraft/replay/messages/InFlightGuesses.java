@@ -159,12 +159,13 @@ public final class InFlightGuesses {
         return !isOfKnownLog || !(isSentAnyway(origin) || hasFewSlices(origin) || endsBeyondSendersLog(values, origin));
     }
 
-    /** Whether a RequestVote is refused whatever the candidate's log is. */
+    /** Whether a RequestVote is refused whatever the candidate's log is. A server may forget a vote for itself. */
     private boolean hasVotedForOther(TLCState state, EventValues values, PackedMessage origin) {
         Value vote = Variables.valueAt(state, "votedFor", values.node);
         return origin.kind.message == TraceMessage.REQUEST_VOTE
                 && origin.get(TERM) == Variables.term(state, values.node)
                 && cluster.names().contains(vote)
+                && !vote.equals(values.node)
                 && !vote.equals(cluster.name(origin.get(FROM)));
     }
 
